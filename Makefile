@@ -34,19 +34,19 @@ local: $(READY) ## run the local stack and the panel, until Ctrl-C
 	$(BIN)/cesta local
 
 screenshots: $(READY) ## screenshots of the panel, with real orders -> docs/img (needs chromium)
-	$(BIN)/python -m tests.pictures
+	$(BIN)/python -m tests.tools.pictures
 
 fuzz: $(READY) ## 10,000 hostile requests; FUZZ="--cases 500 --seed 7" for others
-	$(BIN)/python -m tests.e2e.fuzz $(FUZZ)
+	$(BIN)/python -m tests.tools.fuzz $(FUZZ)
 
 campaign: $(READY) ## 1,000 orders while things fail, in both lanes and in two other designs (40 minutes)
-	$(BIN)/python -m tests.campaign $(or $(CAMPAIGN),--write)
+	$(BIN)/python -m tests.tools.campaign $(or $(CAMPAIGN),--write)
 
 scale: $(READY) ## limits, settings and cost for more orders -> docs/performance.md
-	$(BIN)/python -m tests.scale
+	$(BIN)/python -m tests.tools.scale
 
 mutation: $(READY) ## mutate the saga; the checks must find every mutation
-	EVERY_MUTATION=1 $(BIN)/python -m pytest -q tests/sagaproof/test_mutations.py
+	EVERY_MUTATION=1 $(BIN)/python -m pytest -q tests/exhaustive/sagaproof/test_mutations.py
 
 fresh: $(READY) ## property tests with new random examples
 	$(BIN)/python -m pytest -n 2 -m hypothesis --hypothesis-profile=default
@@ -55,22 +55,22 @@ bench: $(READY) ## how long a POST, cold starts and the daily commands take -> d
 	$(BIN)/python -m tests.bench $(BENCH)
 
 crash: $(READY) ## inject a crash at every crash point; CRASH=--all or --pairs for more
-	$(BIN)/python -m tests.crash $(CRASH)
+	$(BIN)/python -m tests.exhaustive.crash $(CRASH)
 
 stateful: $(READY) ## orders, faults, decisions and time in any order; SEED=7 EXAMPLES=5000 for others
-	$(BIN)/python -m tests.stateful --seed $(or $(SEED),1) --examples $(or $(EXAMPLES),1000)
+	$(BIN)/python -m tests.exhaustive.stateful --seed $(or $(SEED),1) --examples $(or $(EXAMPLES),1000)
 
 iam: $(READY) ## take one permission away at a time: orders are denied and still end well
-	CESTA_IAM=completo $(BIN)/python -m pytest tests/e2e/iam/test_removals.py -q
+	CESTA_IAM=completo $(BIN)/python -m pytest tests/stack/iam/test_removals.py -q
 
 provider: $(READY) ## the real AWS provider validates and plans every stack (needs micromamba)
-	$(BIN)/python -m tests.provider
+	$(BIN)/python -m tests.tools.provider
 
 provider-record: $(READY) ## record the provider's calls again, to test the deployer's policies (10 minutes)
-	$(BIN)/python -m tests.provider --record
+	$(BIN)/python -m tests.tools.provider --record
 
 worked-example: $(READY) ## follow docs/change-the-saga.md on a copy and write its output again
-	$(BIN)/python -m tests.support.worked_example
+	$(BIN)/python -m tests.kit.worked_example
 
 format: $(READY)
 	$(BIN)/ruff check --fix .

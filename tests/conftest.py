@@ -10,7 +10,7 @@ import pytest
 from hypothesis import settings
 from xdist.scheduler import LoadScopeScheduling  # pyright: ignore[reportMissingTypeStubs] - has types, but not py.typed
 
-from tests.support import contract
+from tests.kit import contract
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -21,24 +21,19 @@ if TYPE_CHECKING:
 settings.register_profile("fixed", derandomize=True)
 settings.load_profile("fixed")
 
-_E2E: Final = PurePosixPath("tests/e2e")
-_CONFORMANCE: Final = PurePosixPath("tests/conformance")
-_SLOW: Final = (
-    "tests/engine/test_orders_in_flight.py",
-    "tests/engine/",
-    "tests/e2e/test_",
-    *(f"tests/e2e/{folder}/" for folder in ("panel", "iam", "local", "scrap", "fakes")),
-    "tests/conformance/",
-    *(f"tests/crash/test_{name}.py" for name in ("crowd", "crash_points", "outages")),
-    *(f"tests/sagaproof/test_{name}.py" for name in ("explorer", "explorer_property", "mutations", "answered")),
-    "tests/sagaproof/test_express.py",
-    "tests/express/test_overlaps.py",
-    *(f"tests/infra/test_{name}.py" for name in ("packaging", "runs", "worked_example")),
-    "tests/outage/test_traffic.py",
-    "tests/unit/handlers/test_interleavings.py",
-    "tests/stateful/",
-)
-"""What starts a stack of its own or computes for long, the longest first. `make test` has tests/e2e/orders."""
+_STACK: Final = PurePosixPath("tests/stack")
+_SLOW: Final = ("tests/release/", "tests/stack/", "tests/exhaustive/")
+"""The folders that `make test` leaves to `make test-all`, the longest first."""
+_MARKS: Final = {
+    "unit": ("tests/unit/", "tests/world/", "tests/gateway/", "tests/compatibility/"),
+    "api": ("tests/world/api/",),
+    "saga": ("tests/sagaproof/", "tests/exhaustive/"),
+    "policies": ("tests/policies/",),
+    "infra": ("tests/program/",),
+    "e2e": ("tests/stack/", "tests/release/"),
+    "slow": _SLOW,
+}
+"""A test gets its marks from its folder, for those who choose tests with ``-m``."""
 
 
 class ByStack(LoadScopeScheduling):
@@ -67,9 +62,10 @@ def pytest_collection() -> None:
 def pytest_collection_modifyitems(items):
     """Long units go first, so that no worker begins one while the others end."""
     for item in items:
-        if item.nodeid.startswith(_SLOW):
-            item.add_marker(pytest.mark.slow)
-    first = (*_SLOW, "tests/e2e/", "")
+        for mark, folders in _MARKS.items():
+            if item.nodeid.startswith(folders):
+                item.add_marker(mark)
+    first = ("tests/release/test_orders_in_flight.py", *_SLOW, "")
     items.sort(key=lambda item: next(n for n, start in enumerate(first) if item.nodeid.startswith(start)))
 
 
@@ -92,6 +88,6 @@ def unit_of(nodeid: str) -> str:
         nodeid: pytest's name of a test, from the repository's root.
     """
     file = PurePosixPath(nodeid.partition("::")[0])
-    if file.parent.parent == _E2E or file.parent == _CONFORMANCE:
+    if file.parent.parent == _STACK:
         return str(file.parent)
     return str(file)

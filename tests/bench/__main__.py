@@ -18,7 +18,7 @@ from tests.bench.definitions import measure_definitions
 from tests.bench.panel import measure_panel
 from tests.bench.post import measure_post
 from tests.bench.stock_files import measure_stock_files
-from tests.support.tables import table, write
+from tests.kit.tables import table, write
 
 CESTA: Final = str(Path(sys.executable).with_name("cesta"))
 WAITS: Final = {

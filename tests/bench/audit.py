@@ -20,8 +20,8 @@ from tests.inprocess.functions import installed
 from tests.inprocess.gateway import Response
 from tests.inprocess.scene import AMOUNT, GATEWAY_NAME, charge
 from tests.inprocess.world import DAY, START
-from tests.support.dynamo import FakeDynamo
-from tests.support.tables import table, write
+from tests.kit.dynamo import FakeDynamo
+from tests.kit.tables import table, write
 
 GATEWAY_SECONDS, TABLE_SECONDS, PROCESSOR_SECONDS = 0.4, 0.03, 0.003
 RUN_SECONDS, ROUND_SECONDS = 50, 300

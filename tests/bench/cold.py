@@ -20,7 +20,7 @@ import uv
 
 from infra.components.zips import runtime_python
 from infra.local.aws.worker_env import REQUIREMENTS
-from tests.infra.harness import FUNCTIONS, GATEWAY, run_program
+from tests.program.harness import FUNCTIONS, GATEWAY, run_program
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

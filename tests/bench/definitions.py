@@ -8,8 +8,8 @@ from pathlib import Path
 
 from infra import ROOT
 from tests.bench.usage import usage_of_python
+from tests.kit.tables import table, write
 from tests.sagaproof.oversized import OVERSIZED
-from tests.support.tables import table, write
 
 
 def saga(count, language):

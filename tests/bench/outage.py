@@ -16,7 +16,7 @@ from tests.inprocess.person import cases
 from tests.inprocess.promises import _books
 from tests.inprocess.traffic import traffic
 from tests.inprocess.world import HOUR, MINUTE, START
-from tests.support.tables import table, write
+from tests.kit.tables import table, write
 
 _BEGIN = START + 2 * MINUTE
 

@@ -18,8 +18,8 @@ from infra.local.running import embedded
 from infra.local.stack import EmbeddedStack
 from infra.ops.panel.server import serve_beside
 from infra.ops.words import Words
-from tests.support.crowd import crowd, put, reservation
-from tests.support.tables import table, write
+from tests.kit.crowd import crowd, put, reservation
+from tests.kit.tables import table, write
 
 _DAY: Final = {
     "confirmado": 8_000,

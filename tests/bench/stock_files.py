@@ -11,7 +11,7 @@ from openpyxl import Workbook
 
 from infra import ROOT
 from tests.bench.usage import usage_of_python
-from tests.support.tables import table, write
+from tests.kit.tables import table, write
 
 _READ = """
 import pathlib, sys

@@ -17,7 +17,7 @@ from infra import ROOT
 from infra.cli import main
 from infra.settings import Settings, declared
 from tests.compatibility.facts import REQUIRES, stateful_resources
-from tests.infra.harness import GATEWAY, run_program
+from tests.program.harness import GATEWAY, run_program
 
 _LINE = {"sku": "S" * 64, "quantidade": 1000, "precoCentavos": 10**9}
 _REQUESTS = {

@@ -18,8 +18,8 @@ from infra.ops.audit import Difference
 from tests.compatibility.facts import json_keys
 from tests.inprocess.functions import installed
 from tests.inprocess.scene import SKU
-from tests.support.stories import ID, STORIES, stack_of
-from tests.unit.ops.test_cases import WHO, Shop
+from tests.kit.stories import ID, STORIES, stack_of
+from tests.world.ops.test_cases import WHO, Shop
 
 _TEXTBOOK = str(ROOT / "tests/sagaproof/exhibits/textbook.json")
 

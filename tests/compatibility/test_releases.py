@@ -14,8 +14,6 @@ from tests.gateway.without_fence import WithoutFence
 from tests.inprocess.functions import ORDERS, installed
 from tests.inprocess.world import HOUR, Order, World
 
-pytestmark = pytest.mark.unit
-
 
 def broken(part):
     releases = [json.loads(path.read_text())[part] for path in RELEASES.glob("*.json")]

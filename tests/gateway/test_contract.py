@@ -20,7 +20,6 @@ from tests.gateway.adapters import ADAPTERS, Counter
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-pytestmark = pytest.mark.unit
 
 AMOUNT = 4590
 HOUR = 3600

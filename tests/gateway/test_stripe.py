@@ -26,7 +26,7 @@ from infra.local.gateway.answers import BROKEN, Answer
 from tests.gateway.adapters import Keys
 from tests.inprocess.gateway import Pool as SimulatorPool
 from tests.inprocess.scene import Scene
-from tests.support.emf import emitted
+from tests.kit.emf import emitted
 from tests.tools.stripe_mock import HeldToStripe, StripeMock, stripe_mock
 
 if TYPE_CHECKING:
@@ -36,7 +36,6 @@ if TYPE_CHECKING:
 
     Operation = Callable[["Pool"], object]
 
-pytestmark = pytest.mark.unit
 
 CARD = "pm_1Secret4242"
 AMOUNT = 14_000

@@ -6,8 +6,6 @@ from handlers.domain.errors import GatewayIndisponivelError
 from handlers.domain.gateway import Refusal, Rejection
 from tests.gateway.test_stripe import REF, _stripe, answers, charge, look_up, payment
 
-pytestmark = pytest.mark.unit
-
 
 @pytest.mark.parametrize(
     ("code", "reason", "expected"),

@@ -39,7 +39,7 @@ from infra.order_saga.machines import deployed_as, express_definition
 from infra.rest_api.openapi import API_DIR, load_app
 from sagaproof import compile_resumption, compile_saga
 from tests.inprocess.gateway import Pool
-from tests.support import contract
+from tests.kit import contract
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Mapping

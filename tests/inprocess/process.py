@@ -16,7 +16,7 @@ from botocore.exceptions import ClientError, ReadTimeoutError
 from urllib3 import HTTPConnectionPool
 from urllib3.exceptions import ReadTimeoutError as HttpReadTimeoutError
 
-from tests.support.dynamo import InTheWayError
+from tests.kit.dynamo import InTheWayError
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -1,7 +1,7 @@
 """What must be true of a world: at every moment, and once all that could happen by itself has happened.
 
 The first are `Watch`'s, who compares each moment with the one before. The second are `broken_at_rest`'s, which asks the
-books (`tests.support.books`, as load tests and campaigns do) and then whether a person sees whatever is left.
+books (`tests.kit.books`, as load tests and campaigns do) and then whether a person sees whatever is left.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from handlers.domain.status import FINAL, RECONCILER_TRANSITIONS, TRANSITIONS, S
 from infra.ops.facts import plain, product_from
 from tests.inprocess.functions import HUMAN, ORDERS, RESERVATIONS, STOCK_TABLE
 from tests.inprocess.person import cases
-from tests.support.books import Books, left_open, price_left, restocked, violations, with_a_person
+from tests.kit.books import Books, left_open, price_left, restocked, violations, with_a_person
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

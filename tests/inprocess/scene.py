@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
     from tests.inprocess.process import Call, Moment, Process
-    from tests.support.dynamo import Item
+    from tests.kit.dynamo import Item
 
 ORDER: Final = "p-1"
 SKU: Final = "sku-abc"

@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 
     from mypy_boto3_sqs import SQSClient
 
-    from tests.support.dynamo import Outside
+    from tests.kit.dynamo import Outside
 
 
 @dataclass

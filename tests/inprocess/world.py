@@ -42,7 +42,7 @@ from tests.inprocess.gateway import new_gateway
 from tests.inprocess.process import Call, Moment, Outcome, Process
 from tests.inprocess.sqs import FakeSqs, Message, Queue
 from tests.inprocess.stepfunctions import Execution, FakeStepFunctions
-from tests.support.dynamo import FakeDynamo, Item
+from tests.kit.dynamo import FakeDynamo, Item
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping

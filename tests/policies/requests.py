@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any, Final
 
-from tests.support.iam import Request
+from tests.kit.iam import Request
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

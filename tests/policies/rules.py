@@ -15,7 +15,7 @@ from infra.order_saga.permissions import ALL_ROLES
 from policies.functions import FUNCTIONS
 from policies.resources import on_resources
 from policies.stack import EXPRESS, MACHINES, Stack
-from tests.support.iam import listed
+from tests.kit.iam import listed
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
@@ -110,7 +110,7 @@ MANAGING_TABLES: Final = frozenset(
 """Calls that bring no item back."""
 
 STREAMING: Final = {f"dynamodb:{call}" for call in ("DescribeStream", "GetRecords", "GetShardIterator", "ListStreams")}
-"""They bring only keys back, as long as the stream is KEYS_ONLY: tests/events/test_stack.py."""
+"""They bring only keys back, as long as the stream is KEYS_ONLY: tests/program/test_events.py."""
 
 INSPECTING: Final = {
     *("iam:GetAccountAuthorizationDetails", "iam:GetPolicy", "iam:GetPolicyVersion", "iam:GetRole"),

@@ -9,13 +9,12 @@ import pytest
 
 from infra.order_saga.permissions import ALL_ROLES
 from policies.account import boundary, gateway_key
+from tests.kit.iam import Request, allowed_by, listed
 from tests.policies.rules import PROD, TAKEN_BY
-from tests.support.iam import Request, allowed_by, listed
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-pytestmark = pytest.mark.policies
 
 BOUNDARY: Final = boundary(PROD)
 ON_ANYTHING: Final = frozenset({"logs", "xray"})

@@ -26,6 +26,7 @@ from infra.ops.facts import Facts
 from infra.ops.goods import Goods, receive
 from infra.order_saga.permissions import ALL_ROLES
 from policies.stack import Stack
+from tests.kit.iam import Request, allowed_by
 from tests.policies.calls import (
     REPOSITORIES,
     client_calls,
@@ -35,7 +36,6 @@ from tests.policies.calls import (
     with_imports,
 )
 from tests.policies.requests import as_iam_sees, named, writes_of
-from tests.support.iam import Request, allowed_by
 from tests.unit.inventory.warehouse import warehouse
 
 if TYPE_CHECKING:
@@ -46,7 +46,6 @@ if TYPE_CHECKING:
     from infra.ops.deployed_stack import DeployedStack
     from policies.documents import PolicyDocument
 
-pytestmark = pytest.mark.policies
 
 PROD: Final = Stack("cesta", "us-east-1", "123456789012")
 MODULES: Final = {

@@ -14,20 +14,19 @@ from infra.ops.cancellation.proposal import propose, read_sale
 from infra.ops.case_decisions import decide, decisions
 from infra.ops.case_list import read_cases
 from infra.ops.order import Pending
-from tests.customer_wait.shop import Shop, Waiting, offering
 from tests.inprocess.functions import DECIDER, installed
 from tests.inprocess.scene import Scene
 from tests.inprocess.world import HOUR, Order
+from tests.kit.iam import allowed_by
 from tests.policies.requests import as_iam_sees, named, writes_of
 from tests.policies.rules import OURS
-from tests.support.iam import allowed_by
+from tests.world.customer_wait.shop import Shop, Waiting, offering
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from tests.support.iam import Request
+    from tests.kit.iam import Request
 
-pytestmark = pytest.mark.policies
 
 RETRY: Final = Answer(Choice.RETRY, "ana", "why")
 

@@ -17,7 +17,6 @@ from sagaproof import compile_resumption, compile_saga
 if TYPE_CHECKING:
     from policies.documents import PolicyDocument
 
-pytestmark = pytest.mark.policies
 
 PROD = Stack("cesta", "us-east-1", "123456789012")
 FUNCTIONS = {step_name.value: PROD.function(step_name.value) for step_name in map(StepName, ORDER_SAGA.task_times())}

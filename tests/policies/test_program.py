@@ -13,13 +13,12 @@ from infra.order_saga.permissions import ALL_ROLES, rights_of
 from infra.order_saga.registry import REGISTRY
 from policies.resources import on_resources
 from policies.stack import Stack
-from tests.infra.dry_run import ACCOUNT, REGION, arn_of, run_program, stack_file
 from tests.policies.rules import TAKEN_BY
+from tests.program.dry_run import ACCOUNT, REGION, arn_of, run_program, stack_file
 
 if TYPE_CHECKING:
-    from tests.infra.dry_run import Run
+    from tests.program.dry_run import Run
 
-pytestmark = pytest.mark.policies
 
 PROD: Final = Stack("cesta", REGION, ACCOUNT)
 PARTS: Final = frozenset(

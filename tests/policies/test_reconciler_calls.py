@@ -24,17 +24,16 @@ from policies.stack import Stack
 from tests.inprocess.functions import CONCILIADOR, RESUMPTION, installed
 from tests.inprocess.scene import AMOUNT, Scene, charge, refunds
 from tests.inprocess.world import DAY, HOUR
+from tests.kit.iam import Request, allowed_by
 from tests.policies.calls import methods_called
 from tests.policies.requests import as_iam_sees, named
 from tests.policies.test_attributes import SALE
-from tests.support.iam import Request, allowed_by
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
     from policies.documents import PolicyDocument, Statement
 
-pytestmark = pytest.mark.policies
 
 POLICY: Final = ALL_ROLES["conciliador"].policy(Stack("cesta", "us-east-1", "123456789012"))
 MODULES: Final = tuple(f"handlers/reconciliation/{name}.py" for name in ("round", "closed"))

@@ -11,8 +11,6 @@ from infra import ROOT
 from infra.order_saga.permissions import markdown
 from tests.policies.rules import OURS, PROD, broken
 
-pytestmark = pytest.mark.policies
-
 TLS = {"Bool": {"aws:SecureTransport": "true"}}
 ORG = "arn:aws:iam::123456789012:role/Org*"
 

@@ -3,10 +3,8 @@
 import pytest
 
 from infra.order_saga.permissions import policies_of
+from tests.kit.iam import Request, allowed_by
 from tests.policies.requests import TABLES
-from tests.support.iam import Request, allowed_by
-
-pytestmark = pytest.mark.policies
 
 ORDERS = f"{TABLES}cesta-pedidos"
 POLICIES = policies_of("prod", "us-east-1", "123456789012")

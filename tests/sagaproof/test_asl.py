@@ -12,8 +12,6 @@ from sagaproof.asl import Edge, catcher_for, edges, matches, parse, reachable, r
 from sagaproof.errors import DefinitionError, SagaError
 from tests.sagaproof.test_order_saga import DEFINITION, STATES
 
-pytestmark = pytest.mark.saga
-
 GOOD = Path(__file__).parent / "good"
 ONE = '{"StartAt": "A", "States": {"A": {"Type": "Succeed"}}}'
 

@@ -23,7 +23,6 @@ from tests.sagaproof.edits import spots_of
 if TYPE_CHECKING:
     from tests.sagaproof.broken import Broken
 
-pytestmark = pytest.mark.saga
 
 HERE = Path(__file__).parent
 GOOD = sorted((HERE / "good").iterdir())

@@ -12,7 +12,6 @@ from sagaproof.cli import main
 if TYPE_CHECKING:
     from pathlib import Path
 
-pytestmark = pytest.mark.saga
 
 MISTAKE = """\
 StartAt: Charge

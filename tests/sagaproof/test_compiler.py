@@ -6,7 +6,6 @@ import json
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
-import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -18,8 +17,6 @@ from tests.sagaproof.statelint import problems
 
 if TYPE_CHECKING:
     from sagaproof import Saga
-
-pytestmark = pytest.mark.saga
 
 
 def _compile(saga: Saga) -> dict[str, Any]:

@@ -9,8 +9,6 @@ import pytest
 from sagaproof.prover.choices import AbsentPathError, branches
 from sagaproof.prover.conditions import ConditionalWrite, status_write
 
-pytestmark = pytest.mark.saga
-
 UPDATE = "arn:aws:states:::dynamodb:updateItem"
 
 

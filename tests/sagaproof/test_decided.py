@@ -16,8 +16,6 @@ from sagaproof import (
     prove,
 )
 
-pytestmark = pytest.mark.unit
-
 RETURN = Saga("Return", StatusTable("orders", "id"), (Step("Restock"), Step("Refund"), Step("Tell")), decided="DONE")
 
 

@@ -21,8 +21,6 @@ from sagaproof.prover.effects import (
 )
 from sagaproof.prover.effects_file import EXAMPLE
 
-pytestmark = pytest.mark.saga
-
 SMALLEST = """
 states:
   A: {effect: thing done}

@@ -2,14 +2,10 @@
 
 from __future__ import annotations
 
-import pytest
-
 from sagaproof import compile_saga, effects_of, prove
 from sagaproof.examples.checkout import CHECKOUT, OutOfStockError
 from sagaproof.examples.shipment import ORDER
 from sagaproof.testing import AnswerLost, Down, run_saga
-
-pytestmark = pytest.mark.saga
 
 
 def test_an_order_keeps_no_money_when_the_warehouse_is_down() -> None:

@@ -4,8 +4,6 @@ import pytest
 
 from sagaproof import Facts, check
 
-pytestmark = pytest.mark.saga
-
 TASK = {"Type": "Task", "Resource": "arn:aws:states:::lambda:invoke"}
 CATCH = {"ErrorEquals": ["States.ALL"], "Next": "S1"}
 ASSIGN = {"Assign": {"id": 1}}

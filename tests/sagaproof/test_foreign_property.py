@@ -6,7 +6,6 @@ import copy
 from random import Random
 from typing import Any
 
-import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -14,8 +13,6 @@ from sagaproof import explore
 from sagaproof.prover.draft import draft
 from tests.sagaproof.flows import flow
 from tests.sagaproof.foreign_run import Run
-
-pytestmark = pytest.mark.saga
 
 THINGS = ("Car", "Bus", "Van", "Cab", "Bed")
 

@@ -19,8 +19,6 @@ from sagaproof.prover.explorer import understand
 from tests.sagaproof.edits import spots_of
 from tests.sagaproof.flows import flow, parallel
 
-pytestmark = pytest.mark.saga
-
 SNS = {"Resource": "arn:aws:states:::sns:publish"}
 TRIP = (
     "ReserveFlight > ChargeCard ! CancelFlight",

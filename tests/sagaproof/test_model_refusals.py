@@ -41,8 +41,6 @@ if TYPE_CHECKING:
 
     from sagaproof import Saga
 
-pytestmark = pytest.mark.saga
-
 
 def _step(**changes: object) -> Saga:
     first = replace(compensable("Flight"), **changes)  # pyright: ignore[reportArgumentType] - a table of changes

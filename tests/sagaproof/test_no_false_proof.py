@@ -5,15 +5,11 @@ from __future__ import annotations
 import os
 from collections import Counter
 
-import pytest
-
 from sagaproof import explore, read_effects
 from sagaproof.prover.draft import at_stake, draft
 from sagaproof.prover.effects_draft import effects_text
 from tests.sagaproof.generated import MISLEADING, Generated
 from tests.sagaproof.ledger import losing_run
-
-pytestmark = pytest.mark.saga
 
 SAGAS = int(os.environ.get("SAGAS", "200"))
 

@@ -16,8 +16,6 @@ from infra.order_saga.machines import deployed_as
 from sagaproof import SagaError, compile_resumption, compile_saga, to_json
 from tests.sagaproof.statelint import problems
 
-pytestmark = pytest.mark.saga
-
 RESOURCES = deployed_as(
     {step_name.value: f"arn:aws:lambda:us-east-1:111122223333:function:{step_name.value}" for step_name in StepName},
     "cesta-pedidos",

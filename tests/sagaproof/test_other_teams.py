@@ -8,8 +8,6 @@ import pytest
 
 from sagaproof import check, parse
 
-pytestmark = pytest.mark.saga
-
 
 def errors(text: str) -> list[tuple[str, str]]:
     """Code and state of what would fail a build."""

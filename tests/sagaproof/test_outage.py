@@ -8,8 +8,6 @@ from sagaproof import Compensation, Outage, SagaError, Step, compile_saga, effec
 from sagaproof.testing import run_saga
 from tests.sagaproof.samples import BusyError, trip
 
-pytestmark = pytest.mark.saga
-
 
 class AirlineDownError(Exception): ...
 

@@ -6,8 +6,6 @@ from sagaproof import Resources, SagaError, compile_saga, policy_of
 from sagaproof.examples.checkout import CHECKOUT
 from sagaproof.examples.shipment import ORDER
 
-pytestmark = pytest.mark.saga
-
 HERE = {"region": "sa-east-1", "account": "111111111111"}
 TOPIC = "arn:aws:sns:sa-east-1:111111111111:alerts"
 QUEUE = "https://sqs.us-east-1.amazonaws.com/222222222222/people"

@@ -14,8 +14,6 @@ from sagaproof.inspection import inspect
 from sagaproof.sources import find
 from tests.sagaproof.oversized import OVERSIZED
 
-pytestmark = pytest.mark.saga
-
 GOOD = '{"StartAt": "A", "States": {\n"A": {"Type": "Pass", "Next": "B"},\n"B": {"Type": "Succeed"}}}'
 BAD = GOOD.replace('"Next": "B"', '"Next": "B", "Nxet": 1')
 STATES = '{\nA = { Type = "Pass", End = true, Nxet = -1 } # first\n}'

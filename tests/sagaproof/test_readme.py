@@ -13,8 +13,6 @@ import sagaproof
 from sagaproof import SagaError
 from sagaproof.cli import main
 
-pytestmark = pytest.mark.saga
-
 README = Path(sagaproof.__file__).with_name("README.md").read_text(encoding="utf-8")
 BLOCKS = re.findall(r"```(\w*)\n(.*?)```", README, re.DOTALL)
 TRIP = next(text for kind, text in BLOCKS if kind == "yaml")

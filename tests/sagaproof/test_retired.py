@@ -20,8 +20,6 @@ from sagaproof import (
 )
 from sagaproof.examples.checkout import CHECKOUT, StockTakenError
 
-pytestmark = pytest.mark.saga
-
 WITHOUT: Final = replace(CHECKOUT, human=HumanStep())
 
 

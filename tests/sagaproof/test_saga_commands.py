@@ -17,7 +17,6 @@ from tests.sagaproof.broken import BROKEN, definition
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-pytestmark = pytest.mark.saga
 
 HERE = Path(__file__).parent
 TRIP = str(HERE / "good" / "trip.yaml")

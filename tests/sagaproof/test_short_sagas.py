@@ -24,8 +24,6 @@ from sagaproof.testing import Down, run_saga
 from tests.sagaproof.samples import SeatTakenError, TripIssuedError
 from tests.sagaproof.statelint import problems
 
-pytestmark = pytest.mark.saga
-
 
 class ExpiredError(Exception):
     """What a step says that only looks something up."""

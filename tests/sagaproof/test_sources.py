@@ -13,7 +13,6 @@ from sagaproof.sources import Source, find
 if TYPE_CHECKING:
     from pathlib import Path
 
-pytestmark = pytest.mark.saga
 
 STATE = {"Type": "Task", "Resource": "${Charge.Arn}", "End": True}
 CHARGE: dict[str, Any] = {"StartAt": "Charge", "States": {"Charge": STATE}}

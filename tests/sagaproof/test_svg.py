@@ -15,8 +15,6 @@ from sagaproof.picture.layout import Link, Size, lay_out
 from sagaproof.picture.svg import svg
 from tests.sagaproof.test_order_saga import DEFINITION, STATES
 
-pytestmark = pytest.mark.saga
-
 GOOD = sorted((Path(__file__).parent / "good").iterdir())
 SPACE = "{http://www.w3.org/2000/svg}"
 ROUTE = ("ReservarEstoque", "CobrarPagamento", "LiberarEstoque")

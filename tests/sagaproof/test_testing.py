@@ -11,8 +11,6 @@ from infra import ROOT
 from sagaproof.examples.shipment import ORDER, CardRefusedError
 from sagaproof.testing import AnswerLost, Down, run_saga
 
-pytestmark = pytest.mark.saga
-
 
 def test_the_example_in_the_readme_works_as_it_stands(capsys: pytest.CaptureFixture[str]) -> None:
     _, _, section = (ROOT / "sagaproof" / "README.md").read_text(encoding="utf-8").partition("## Write your own saga")

@@ -15,8 +15,6 @@ from tests.sagaproof.flows import flow, parallel
 from tests.sagaproof.generated import VAGUE, counter
 from tests.sagaproof.test_foreign_sagas import choice
 
-pytestmark = pytest.mark.saga
-
 SOUND = (
     "ChargeCard > PrintLabel ! RefundCard",
     "PrintLabel > end ! RefundCard",

@@ -10,8 +10,6 @@ from sagaproof.testing import run_saga
 from tests.sagaproof.edits import GONE, edited
 from tests.sagaproof.samples import trip
 
-pytestmark = pytest.mark.saga
-
 
 class UnpaidError(Exception): ...
 

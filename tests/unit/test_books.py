@@ -8,14 +8,12 @@ import pytest
 
 from handlers.domain.reservations import Reservation, ReservationState
 from infra.ops.facts import Product
-from tests.support.books import Books, violations
+from tests.kit.books import Books, violations
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from infra.ops.facts import GatewayPayment
-
-pytestmark = pytest.mark.unit
 
 
 def _order(status: str = "CONFIRMADO", **extra: object) -> dict[str, Any]:

@@ -4,9 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.e2e.fuzz.tally import Tally, complaint
-
-pytestmark = pytest.mark.unit
+from tests.tools.fuzz.tally import Tally, complaint
 
 PROBLEM = {"content-type": "application/problem+json"}
 JSON = {"content-type": "application/json"}

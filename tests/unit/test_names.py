@@ -15,8 +15,6 @@ from infra.names import Names, step_base
 from policies.functions import FUNCTIONS
 from policies.stack import TABLES
 
-pytestmark = pytest.mark.unit
-
 STACKS = st.builds(
     operator.add,
     st.sampled_from(ascii_lowercase),

@@ -7,17 +7,15 @@ from xdist.scheduler import LoadScopeScheduling  # pyright: ignore[reportMissing
 
 from tests.conftest import ByStack, unit_of
 
-pytestmark = pytest.mark.unit
-
 
 @pytest.mark.parametrize(
     ("nodeid", "unit"),
     [
-        ("tests/e2e/orders/test_cli.py::test_it[a::b]", "tests/e2e/orders"),
-        ("tests/e2e/orders/test_proofs.py::test_it", "tests/e2e/orders"),
-        ("tests/e2e/scrap/test_exhibits.py::test_it", "tests/e2e/scrap"),
-        ("tests/conformance/test_differences.py::test_it", "tests/conformance"),
-        ("tests/e2e/test_campaign.py::test_it", "tests/e2e/test_campaign.py"),
+        ("tests/stack/orders/test_cli.py::test_it[a::b]", "tests/stack/orders"),
+        ("tests/stack/orders/test_proofs.py::test_it", "tests/stack/orders"),
+        ("tests/stack/scrap/test_exhibits.py::test_it", "tests/stack/scrap"),
+        ("tests/stack/conformance/test_differences.py::test_it", "tests/stack/conformance"),
+        ("tests/stack/test_campaign.py::test_it", "tests/stack/test_campaign.py"),
         ("tests/unit/ops/test_page.py::test_it", "tests/unit/ops/test_page.py"),
     ],
 )

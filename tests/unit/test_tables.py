@@ -2,11 +2,7 @@
 
 from __future__ import annotations
 
-import pytest
-
-from tests.support.tables import table, written
-
-pytestmark = pytest.mark.unit
+from tests.kit.tables import table, written
 
 
 def test_a_command_writes_between_its_own_marks_only() -> None:

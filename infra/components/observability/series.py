@@ -1,7 +1,7 @@
 """The metrics of a stack, AWS's own and ours.
 
-A wrong name or dimension makes no noise: the alarm stays quiet for ever. So `tests/infra/test_metrics.py` compares each
-metric in use with what AWS documents.
+A wrong name or dimension makes no noise: the alarm stays quiet for ever. So `tests/program/test_metrics.py` compares
+each metric in use with what AWS documents.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """The emulator's process: `python -m infra.local.aws.launcher` starts ministack with our patches.
 
 All patches are in this file and in `express.py`. They are for one version of ministack, which is checked, and a test
-fails once ministack no longer needs one of them (`tests/e2e/local/test_emulator_patches.py`).
+fails once ministack no longer needs one of them (`tests/stack/local/test_emulator_patches.py`).
 
 Without them, 100 orders posted 8 at a time took up to 10.7 s each, started 106 processes, and 46 ended with a person.
 With them, all ended by themselves in 4 s, with 13 processes.
@@ -356,7 +356,7 @@ def serialise_item_requests(dynamodb: Any) -> None:
 def publish_logged_metrics(lambda_service: Any, cloudwatch: Any) -> None:
     """Turn a function's log lines in embedded metric format into metrics, as CloudWatch does.
 
-    The experiment `metric_of_a_log_line` in `tests/conformance` fails once the emulator reads that format itself.
+    The experiment `metric_of_a_log_line` in `tests/stack/conformance` fails once the emulator reads that format itself.
     """
     log: Callable[..., None] = lambda_service._emit_lambda_logs
 

@@ -9,8 +9,6 @@ import pytest
 from sagaproof import check, explore, parse, read_effects
 from sagaproof.prover.world import Fault
 
-pytestmark = pytest.mark.saga
-
 HERE = Path(__file__).parent
 DEFINITION = parse((HERE / "textbook.json").read_text())
 FOUND = {

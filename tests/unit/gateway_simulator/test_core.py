@@ -16,7 +16,6 @@ from infra.local.gateway.tokens import TOKENS
 if TYPE_CHECKING:
     from infra.local.gateway.answers import Answer
 
-pytestmark = pytest.mark.unit
 
 AMOUNT = 4590
 DAY = 24 * 3600

@@ -9,10 +9,8 @@ from botocore.exceptions import ReadTimeoutError
 
 from infra.ops.goods import Goods, new_product, receive
 from infra.ops.inventory.adjustments import Request, adjust
-from tests.support.dynamo import direct
+from tests.kit.dynamo import direct
 from tests.unit.inventory.warehouse import LOGIN, warehouse
-
-pytestmark = pytest.mark.unit
 
 FILE = "sku;units;price\ncaneca;10;45,90\nprato;20;19,90\n"
 SAVED_AGAIN = "Preço\tCódigo\tQtd\nR$ 19,9\tprato\t20,00\n45,9\tcaneca\t10\n"

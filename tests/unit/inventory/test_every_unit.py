@@ -10,8 +10,6 @@ from botocore.exceptions import ReadTimeoutError
 from handlers.domain.errors import EstoqueInsuficienteError
 from tests.unit.inventory.warehouse import warehouse
 
-pytestmark = pytest.mark.unit
-
 SKUS = ("CALÇA-38", "KIT 3 MEIAS", "01.002/3")
 
 

@@ -15,8 +15,6 @@ from infra.ops.inventory.files import Choices, read_file
 from infra.ops.inventory.sheets import MOST_BYTES, FileError
 from infra.ops.inventory.workbooks import MOST_UNPACKED
 
-pytestmark = pytest.mark.unit
-
 HEAD = "sku;units;price\n"
 TWO = f"{HEAD}copo;10;12,50\njarra;5;30\n"
 DESCRIBED = "Código;Descrição;Qtde;Preço\nA1;Copo;3;1\nB2;Jarra;4;2\n"

@@ -12,7 +12,7 @@ from handlers.domain.reservations import Reservations
 from handlers.domain.stock import Stock
 from infra.cli import main
 from infra.ops.deployed_stack import DeployedStack
-from tests.support.dynamo import FakeDynamo
+from tests.kit.dynamo import FakeDynamo
 
 LOGIN = "arn:aws:sts::123456789012:assumed-role/goods/ana"
 KEYS = {

@@ -5,8 +5,6 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
-import pytest
-
 from infra import ROOT
 from infra.local.aws import worker_env
 from infra.local.aws.emulator import environment
@@ -15,7 +13,8 @@ from infra.local.processes import child_environment
 if TYPE_CHECKING:
     from pathlib import Path
 
-pytestmark = pytest.mark.unit
+    import pytest
+
 
 HARMFUL = {
     "AWS_ACCESS_KEY_ID": "AKIAREAL",

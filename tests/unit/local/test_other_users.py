@@ -11,8 +11,6 @@ import pytest
 from infra import other_users
 from infra.other_users import UnsupportedSystemError, is_own_user
 
-pytestmark = pytest.mark.unit
-
 
 @pytest.fixture(autouse=True, params=["as it is", "without netlink"])
 def _system(request, monkeypatch):

@@ -6,8 +6,6 @@ from click.testing import CliRunner
 from infra.cli import main
 from infra.local.overrides import parse
 
-pytestmark = pytest.mark.unit
-
 
 def test_names_may_have_pulumis_prefix_and_the_last_value_counts():
     typed = ["ordersPerSecond=5", "cesta:ordersPerSecond=7", "alertsEmail=a=b@shop.example", "logRetentionDays="]

@@ -4,13 +4,9 @@ from __future__ import annotations
 
 from unittest.mock import Mock
 
-import pytest
-
 from infra.local.environment import api_environment
 from infra.names import LOCAL
 from infra.ops.deployed_stack import DeployedStack
-
-pytestmark = pytest.mark.unit
 
 
 def test_a_function_cannot_name_a_variable_of_the_developers_shell() -> None:

@@ -20,7 +20,7 @@ from infra.ops.phrases import PHRASES
 from infra.ops.tell import tell
 from infra.ops.words import PORTUGUESE, Words
 from policies.people import ORDER_ATTRIBUTES
-from tests.support.stories import (
+from tests.kit.stories import (
     CHARGED,
     DOUBT,
     ID,
@@ -42,7 +42,6 @@ if TYPE_CHECKING:
     from infra.ops.describe import OrderView
     from infra.ops.timeline import Line
 
-pytestmark = pytest.mark.unit
 
 SAID = {
     "confirmado": ("none", "confirmed", "charged", "all_well"),
@@ -258,7 +257,7 @@ def test_support_still_gets_the_row_of_every_order_when_the_log_is_gone(monkeypa
     def nothing(*_: object) -> list[str]:
         return []
 
-    monkeypatch.setattr("tests.support.stories.logged", nothing)
+    monkeypatch.setattr("tests.kit.stories.logged", nothing)
     views = {name: view_of(story, support=True) for name, story in STORIES.items()}
     assert views["estornado"].stop.code == "forgotten"
     assert {"recorded", "closed"} <= {line.code for line in views["estornado"].timeline}

@@ -16,8 +16,6 @@ from infra.ops.panel.app import create_app
 from infra.ops.words import ENGLISH, Words
 from tests.unit.panel.test_doors import AnybodyAs
 
-pytestmark = pytest.mark.unit
-
 NOW = datetime(2026, 11, 27, 6, 12, 30, tzinfo=UTC)
 Heard = dict[float, tuple[int, int]]
 """By minutes ago: answers, and calls."""

@@ -11,10 +11,8 @@ from handlers.domain.basket import MOST_LINES, OrderLine
 from handlers.domain.listing import search_text
 from infra.ops.errors import OpsError
 from infra.ops.listing.glance import glances
-from tests.scale.usage import size_of
-from tests.support.stories import ID, STORIES, FakeAws, row_of, stack_of, typed, view_of
-
-pytestmark = pytest.mark.unit
+from tests.kit.stories import ID, STORIES, FakeAws, row_of, stack_of, typed, view_of
+from tests.tools.scale.usage import size_of
 
 
 @pytest.mark.parametrize("name", STORIES)

@@ -5,11 +5,7 @@ from __future__ import annotations
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
-import pytest
-
 from infra.ops.history import fold
-
-pytestmark = pytest.mark.unit
 
 START = datetime(2026, 8, 7, 13, 4, 11, tzinfo=UTC)
 

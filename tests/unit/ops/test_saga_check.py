@@ -12,8 +12,6 @@ from infra.ops.deployed_stack import DeployedStack
 from infra.order_saga.machines import all_machines
 from sagaproof.judge import Verdict
 
-pytestmark = pytest.mark.unit
-
 
 @pytest.fixture
 def check(monkeypatch):

@@ -17,8 +17,6 @@ from infra.settings import stack_file
 if TYPE_CHECKING:
     from pathlib import Path
 
-pytestmark = pytest.mark.unit
-
 
 @pytest.mark.parametrize(
     ("said", "region"),

@@ -25,8 +25,6 @@ from infra.ops.phrases import PHRASES
 from infra.ops.words import ENGLISH, MOMENT, PORTUGUESE, Words, clean
 from infra.order_saga.machines import all_machines
 
-pytestmark = pytest.mark.unit
-
 ABSTRACT = {"CestaError", "RefusalError", "TransientError"}
 NOW = datetime(2026, 8, 7, 13, 4, 11, tzinfo=UTC)
 HERE = Path(words.__file__).parent

@@ -14,7 +14,7 @@ from flask import g
 from infra.ops.panel import doors
 from infra.ops.panel.app import create_app
 from infra.ops.panel.doors import Laptop, LoadBalancer, signed_in
-from tests.support.stories import stack_of
+from tests.kit.stories import stack_of
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -23,7 +23,6 @@ if TYPE_CHECKING:
 
     from infra.ops.deployed_stack import DeployedStack
 
-pytestmark = pytest.mark.unit
 
 BALANCER = "arn:aws:elasticloadbalancing:sa-east-1:111122223333:loadbalancer/app/panel/50dc6c495c0c9188"
 KEY = ec.generate_private_key(ec.SECP256R1())

@@ -8,10 +8,8 @@ from infra.ops.lab.scenes import scenes_of
 from infra.ops.order import read_order
 from infra.ops.panel.app import create_app
 from infra.ops.words import Words
-from tests.support.stories import ID, STORIES, stack_of
+from tests.kit.stories import ID, STORIES, stack_of
 from tests.unit.panel.test_doors import HOME, AnybodyAs
-
-pytestmark = pytest.mark.unit
 
 
 @pytest.mark.parametrize(

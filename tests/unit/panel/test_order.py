@@ -12,13 +12,12 @@ import pytest
 
 from infra.ops.panel.app import create_app
 from infra.ops.words import PORTUGUESE, Words
-from tests.support.stories import ID, STORIES, TOKEN, stack_of, view_of
+from tests.kit.stories import ID, STORIES, TOKEN, stack_of, view_of
 from tests.unit.panel.test_doors import HOME, AnybodyAs
 
 if TYPE_CHECKING:
-    from tests.support.stories import Story
+    from tests.kit.stories import Story
 
-pytestmark = pytest.mark.unit
 
 HOSTILE = '</p><script>document.title="tomado"</script><img src=x onerror=alert(1)>'
 

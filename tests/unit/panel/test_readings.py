@@ -10,8 +10,6 @@ import pytest
 
 from infra.ops.panel.readings import Readings
 
-pytestmark = pytest.mark.unit
-
 
 def test_a_reading_is_shared_until_it_is_old_or_something_was_changed() -> None:
     now, read = 0, count().__next__

@@ -1,0 +1,1 @@
+"""Searches that try every fault at every call, or every interleaving."""

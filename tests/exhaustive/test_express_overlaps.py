@@ -1,0 +1,135 @@
+"""The real handlers under overlapping runs of one order. The model checker assumes what these show."""
+
+import os
+import random
+from collections import Counter
+
+import pytest
+
+from handlers.domain.errors import CestaError, RefusalError, TransientError
+from tests.inprocess.functions import FUNCTIONS, _Context
+from tests.inprocess.interleavings import every_order, in_one_turn
+from tests.inprocess.process import Moment
+from tests.inprocess.scene import AMOUNT, BALANCE, ORDER, UNITS, Scene, charge, step_event
+from tests.inprocess.world import Order
+from tests.world.express.lane import STEPS, Lane
+
+pytestmark = pytest.mark.usefixtures("here")
+
+UNDOING = ["EstornarPagamento", "LiberarEstoque"]
+CARDS = ["tok-ok", "tok-debito", "tok-forcar-recusa"]
+
+
+def run_of(states):
+    def start(scene):
+        def body(process):
+            for state in states:
+                # A step knows nothing of the one before, so worlds that differ only in that are one.
+                scene.heard[process] = [state]
+                FUNCTIONS[state].handler(step_event(state), _Context(process))
+
+        process = scene.process("run", ORDER, body, 300, lambda _: None)
+        process.start()
+        return process
+
+    return start
+
+
+def give_up(scene):
+    if scene.status(ORDER) == "RECEBIDO":
+        scene.order_row["desistiuEm"] = {"S": "2026-07-25T17:20:00.000Z"}
+
+
+def refused(end):
+    return any(isinstance(result, RefusalError) for result in end.results.values())
+
+
+@pytest.mark.parametrize("card", CARDS)
+def test_two_whole_runs_reserve_once_and_charge_at_most_once(card):
+    ends = list(every_order(lambda scene: scene.order(card=card), {"a": run_of(STEPS), "b": run_of(STEPS)}))
+    declined = card == "tok-forcar-recusa"
+    assert {(end.scene.status(ORDER), *end.scene.stock_now(), end.scene.held(), end.scene.money()) for end in ends} == {
+        ("RECEBIDO", BALANCE - UNITS, "ATIVA", 0, 0)
+        if declined
+        else ("CONFIRMADO", BALANCE - UNITS, "EFETIVADA", 0, AMOUNT)
+    }
+    assert {refused(end) for end in ends} == {declined}
+
+
+@pytest.mark.parametrize("card", CARDS)
+def test_of_a_run_and_the_undoing_one_side_wins(card):
+    ends = list(every_order(lambda scene: scene.order(card=card), {"run": run_of(STEPS), "undo": run_of(UNDOING)}))
+    for end in ends:
+        if isinstance(end.results["undo"], TransientError):
+            for state in UNDOING:  # the machine's retry
+                end.scene.step(state)
+    seen = {(end.scene.status(ORDER), end.scene.stock_now()[0], end.scene.held(), end.scene.money()) for end in ends}
+    undone, sold = ("COMPENSANDO", BALANCE, 0, 0), ("CONFIRMADO", BALANCE - UNITS, 0, AMOUNT)
+    assert seen == ({undone} if card == "tok-forcar-recusa" else {undone, sold})
+    if card != "tok-forcar-recusa":
+        # A charge that meets the undoing's void is no decline.
+        assert not any("recusa" in end.scene.order_row.get("cobranca", {}).get("M", {}) for end in ends)
+
+
+@pytest.mark.parametrize("amount", [AMOUNT, 0])
+def test_no_run_confirms_an_order_that_another_found_given_up(amount):
+    def begin(scene):
+        scene.order(valorCentavos={"N": str(amount)})
+
+    actors = {"express": run_of(STEPS[1:3]), "standard": run_of(STEPS[1:2]), "customer": in_one_turn(give_up)}
+    seen = {(end.scene.status(ORDER), refused(end)) for end in every_order(begin, actors)}
+    assert {("CONFIRMADO", False), ("RECEBIDO", True)} <= seen
+    assert ("CONFIRMADO", True) not in seen
+
+
+def test_an_approval_that_overwrites_a_decline_confirms_nothing(here):
+    scene = here.world = Scene()
+    scene.order(cobranca=charge("APROVADA", recusa={"S": "outro_cartao"}))
+    with pytest.raises(CestaError, match="the saga will undo it"):
+        scene.step("ConfirmarPedido")
+
+
+_TOKENS = (
+    *("tok-ok", "tok-ok", "tok-debito", "tok-forcar-recusa", "tok-500-cobrado", "tok-500-sem-cobrar"),
+    *("tok-timeout-cobrado", "tok-captura-perdida", "tok-banco-lento", "tok-indisponivel-2"),
+)
+
+
+def at_random(seed, *, old_arrow=False):
+    """Two Express runs and the Standard machine take turns by chance, while calls fail."""
+    dice = random.Random(seed)  # noqa: S311
+    world = Lane(Order(card_token=dice.choice(_TOKENS)), old_arrow=old_arrow)
+    world.start()
+    down, since, share = dice.choice([None, None, None, *STEPS[:3]]), dice.randrange(3), dice.choice([0, 0.05, 0.15])
+
+    def fault(call):
+        if call.function == down and call.invocation >= since:
+            return Moment.REQUEST_LOST
+        return dice.choice(list(Moment)) if call.function in FUNCTIONS and dice.random() < share else None
+
+    world.fault_of, world.interleaved = fault, True
+    doubled, repeated = dice.randrange(25), dice.randrange(120)
+    for turn in range(120):
+        if turn == doubled:
+            world.double()
+        if turn == repeated:
+            world.again()
+        due = [act for at, act in world._due() if at <= world.now]
+        dice.choice(due)() if due else world.happen(world.now + 100)
+    return world, world.rest()
+
+
+def test_random_schedules_end_sold_or_undone():
+    ends = Counter()
+    for seed in range(int(os.environ.get("SCHEDULES", "250"))):
+        world, end = at_random(seed)
+        assert (world.is_case, world.broken()) == (False, []), f"seed {seed}\n{world.told()}"
+        ends[end] += 1
+    assert ends.keys() == {
+        ("CONFIRMADO", "EFETIVADA"),
+        *(("FALHOU_COMPENSADO", stock) for stock in ("LIBERADA", "CANCELADA")),
+    }
+
+
+def test_random_schedules_find_the_old_arrow():
+    assert any(at_random(seed, old_arrow=True)[1] == ("CONFIRMADO", "LIBERADA") for seed in range(1000))

@@ -1,0 +1,190 @@
+"""A shop that stays open while it is deployed: customers order, and orders are parked in every kind of place."""
+
+from __future__ import annotations
+
+import json
+import threading
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+from dataclasses import replace
+from typing import TYPE_CHECKING, Any, Final
+from unittest.mock import patch
+
+from click.testing import CliRunner
+
+from infra.acceptance.workbench import ProofFailedError
+from infra.cli import main
+from infra.local.aws.resources import Resource
+from infra.ops.deployed_saga import attempts_to_undo
+from tests.kit.books import Books, deployed, wait_until_settled
+from tests.kit.iam import Request, allowed_by
+from tests.policies.requests import as_iam_sees
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Generator, Iterator
+
+    from infra.acceptance.workbench import Workbench
+
+UNITS: Final = 10_000
+CONFIRMED, UNDONE = "CONFIRMADO", "FALHOU_COMPENSADO"
+_NOT_CONFIRMED: Final = {"ConfirmarPedido": "antes"}
+
+
+class Shop:
+    """Orders go by short names. ``ends`` says how each must end."""
+
+    def __init__(self, bench: Workbench) -> None:
+        self.bench = bench
+        self.sku = bench.stock_sku("shop", UNITS)
+        self.ends: dict[str, str] = {}
+
+    def id(self, name: str) -> str:
+        return self.bench.order(name, self.sku)["pedidoId"]
+
+    def _until(self, what: str, holds: Callable[[], object]) -> None:
+        self.bench.wait(what, lambda: holds() or None, lambda: "that it did not happen", seconds=300, every=0.5)
+
+    def _place(self, name: str, ends: str, **order: Any) -> str:
+        self.ends[name] = ends
+        body = self.bench.order(name, self.sku, **order)
+        # The emulator ends a function's processes when its code changes, so a customer may have to try again.
+        self._until(f"{name} to be accepted", lambda: self.bench.front_door.post(body).status in (200, 202))
+        return self.id(name)
+
+    # --- Places ---
+
+    def park(self, *names: str) -> None:
+        """Orders that stay until a person decides: ``held-`` money, ``unsettled-`` by that release, or ``stopped-``."""
+        with ThreadPoolExecutor(len(names)) as pool:
+            list(pool.map(self._park, names))
+
+    def _park(self, name: str) -> None:
+        order = self.id(name)
+        if name.startswith("stopped-"):
+            self._inside_a_charge(name, UNDONE)
+            self.bench.target.sfn.stop_execution(executionArn=self.bench.target.execution_arn(order))
+        elif name.startswith("held-"):
+            self._place(
+                name, UNDONE, card=f"tok-estorno-lento-{attempts_to_undo(self.bench.target)}", falhas=_NOT_CONFIRMED
+            )
+        else:
+            self._place(name, CONFIRMED)
+        self._until(f"{name} to wait for a person", lambda: "esperaDesde" in self.bench.row(order))
+
+    def _inside_a_charge(self, name: str, ends: str) -> None:
+        order = self._place(name, ends, card="tok-timeout-cobrado")
+        self._until(f"the charge of {name}", lambda: self.bench.facts.held(order))
+
+    def _between_retries(self, name: str) -> None:
+        # Some attempts are to spare: the emulator ends a call that meets the next deployment.
+        faults = _NOT_CONFIRMED | {"EstornarPagamento": f"antes:{attempts_to_undo(self.bench.target) - 3}"}
+        order = self._place(name, UNDONE, falhas=faults)
+        self._until(f"a refund of {name}", lambda: self.bench.started(order).attempts("EstornarPagamento"))
+
+    @contextmanager
+    def caught_by(self, deployment: str) -> Generator[None]:
+        """Orders arrive. One is inside a slow charge, and one between two refunds, just when that function changes."""
+        parking = {
+            "cobrar-pagamento": lambda: self._inside_a_charge(f"charging-{deployment}", CONFIRMED),
+            "estornar-pagamento": lambda: self._between_retries(f"retrying-{deployment}"),
+        }
+        change = Resource.change
+
+        # These places last for seconds. So the provider, which runs in this process, waits for the order.
+        def change_late(resource: Resource, *arguments: Any) -> Any:
+            if resource.type == "aws:lambda/function:Function" and resource.name in parking:
+                parking.pop(resource.name)()
+            return change(resource, *arguments)
+
+        with self.open(), patch.object(Resource, "change", change_late):
+            yield
+        assert not parking, "the deployment brought no new code"
+
+    @contextmanager
+    def open(self) -> Generator[None]:
+        """Orders arrive while the block lasts. Afterwards, every running order must have what it may still call."""
+        closed = threading.Event()
+
+        def customers() -> None:
+            while not closed.is_set():
+                self._place(f"new-{len(self.ends)}", CONFIRMED)
+                closed.wait(5)
+
+        with ThreadPoolExecutor(1) as pool:
+            arriving = pool.submit(customers)
+            try:
+                yield
+            finally:
+                closed.set()
+            arriving.result()
+        assert not list(self._missing())
+
+    def retry(self, *names: str) -> None:
+        """A person decides, and the orders end."""
+        for name in names:
+            with patch("infra.local.running.running_embedded", lambda: self.bench.target):
+                done = CliRunner().invoke(
+                    main, ["cases", "retry", self.id(name), "--by", "ana", "--why", "it is mended"]
+                )
+            assert done.exit_code == 0, (done.output, done.exception)
+            assert self.bench.row(self.id(name))["status"] == self.ends[name]
+
+    # --- What one sees ---
+
+    def settled_but(self, *parked: str) -> Books:
+        """The books, once all other orders have ended."""
+        orders = [self.id(name) for name in self.ends if name not in parked]
+        try:
+            return wait_until_settled(self.bench, orders)
+        except ProofFailedError as error:
+            for order in orders:
+                if "pendenteDesde" in self.bench.row(order):
+                    error.add_note(f"{order}: {self.bench.execution(order)}")
+            raise
+
+    def answered_by(self, name: str) -> dict[str, str]:
+        """Which release answered in each of the order's steps, once it has ended."""
+        arn = self.bench.end(self.id(name)).arn
+        releases: dict[str, str] = {}
+        state = ""
+        for event in self.bench.target.sfn.get_execution_history(executionArn=arn, maxResults=1000)["events"]:
+            state = event.get("stateEnteredEventDetails", {}).get("name", state)
+            answer = json.loads(event.get("taskSucceededEventDetails", {}).get("output", "{}"))
+            releases[state] = answer.get("Payload", {}).get("release") or releases.get(state, "")
+        return releases
+
+    def follows(self, execution: str) -> dict[str, Any]:
+        """The states of an execution's own definition."""
+        described = self.bench.target.sfn.describe_state_machine_for_execution(executionArn=execution)
+        return json.loads(described["definition"])["States"]
+
+    def functions(self) -> set[str]:
+        return {one["FunctionName"] for one in self.bench.target.client("lambda").list_functions()["Functions"]}
+
+    def rights(self, machine: str) -> list[Any]:
+        """The policies that the machine's role has now."""
+        target = self.bench.target
+        iam, role = target.client("iam"), f"{target.names.prefix}-saga-{machine}-role"
+        names = iam.list_role_policies(RoleName=role)["PolicyNames"]
+        return [iam.get_role_policy(RoleName=role, PolicyName=name)["PolicyDocument"] for name in names]
+
+    def _missing(self) -> Iterator[str]:
+        """The emulator lets a machine do anything, so its role is judged here."""
+        target, functions = self.bench.target, self.functions()
+        for machine, arn in deployed(target).items():
+            rights = self.rights(machine)
+            for running in target.sfn.list_executions(stateMachineArn=arn, statusFilter="RUNNING")["executions"]:
+                states = self.follows(running["executionArn"]).values()
+                for call in (self._call(state["Parameters"]) for state in states if state["Type"] == "Task"):
+                    gone = call.action.startswith("lambda") and call.resource.rpartition(":")[2] not in functions
+                    if gone or not any(allowed_by(policy, call) for policy in rights):
+                        yield f"{running['name']} cannot {call}"
+
+    def _call(self, parameters: dict[str, Any]) -> Request:
+        place = f"{self.bench.target.region}:{self.bench.target.account}"
+        if "FunctionName" in parameters:
+            return Request("lambda:InvokeFunction", parameters["FunctionName"])
+        if "QueueUrl" in parameters:
+            return Request("sqs:SendMessage", f"arn:aws:sqs:{place}:{parameters['QueueUrl'].rpartition('/')[2]}")
+        table = f"arn:aws:dynamodb:{place}:table/{parameters['TableName']}"
+        return replace(as_iam_sees("dynamodb:UpdateItem", parameters), resource=table)

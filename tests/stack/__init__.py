@@ -1,0 +1,1 @@
+"""Tests with real processes: the local stack, a server or a browser."""

@@ -1,0 +1,77 @@
+"""The library's example program, deployed on the emulator with permissions enforced for its functions."""
+
+import json
+import runpy
+import subprocess
+import sys
+import time
+from contextlib import chdir
+
+import pytest
+
+from infra import ROOT
+from infra.local.aws.deploy import deploy
+from infra.local.aws.emulator import configure, start_emulator
+from infra.local.processes import Guardian, choose_port
+from infra.names import PROJECT
+
+EXAMPLE = ROOT / "docs" / "examples" / "deploy"
+
+
+class Shop:
+    def __init__(self, aws, config):
+        self.aws = aws
+        self.outputs = deploy(aws, config, lambda: runpy.run_path(str(EXAMPLE / "__main__.py")) and None).outputs
+
+    def start(self, **order):
+        command = [sys.executable, EXAMPLE / "start.py", self.outputs["table"], self.outputs["machine"]]
+        subprocess.run([*command, json.dumps(order)], env=self.aws.environment(), check=True)
+
+    def row(self, order_id, status):
+        deadline, key = time.monotonic() + 60, {"orderId": {"S": order_id}}
+        while True:
+            item = self.aws.client("dynamodb").get_item(TableName=self.outputs["table"], Key=key)["Item"]
+            if item["status"]["S"] == status:
+                return {name: value["S"] for name, value in item.items() if name not in ("orderId", "status")}
+            assert time.monotonic() < deadline, item
+            time.sleep(0.1)
+
+
+@pytest.fixture(params=["own queue", "shared queue"])
+def shop(request, tmp_path):
+    with Guardian() as guardian:
+        aws = start_emulator(guardian, choose_port(None, option="--aws-port"), iam=True)
+        configure(aws, wait_scale=0.001)
+        config = {}
+        if request.param == "shared queue":
+            config[f"{PROJECT}:queueUrl"] = aws.client("sqs").create_queue(QueueName="everybody")["QueueUrl"]
+        with chdir(tmp_path):
+            deployed = Shop(aws, config)
+        yield deployed
+
+
+def test_it_sells_compensates_and_takes_a_person_s_answer(shop):
+    shop.start(orderId="sold", paymentMethod="pm_1")
+    assert shop.row("sold", "DONE") == {"stock": "RESERVED", "payment": "CHARGED"}
+    shop.start(orderId="declined")
+    assert shop.row("declined", "UNDONE") == {"stock": "RELEASED", "reason": "CardRefusedError"}
+
+    functions, sqs = shop.aws.client("lambda"), shop.aws.client("sqs")
+    late = functions.invoke(FunctionName="Order-local-RefundCard", Payload='{"orderId": "sold"}')
+    assert json.load(late["Payload"])["errorType"] == "ParcelLeftError"
+
+    for task in ("TellWarehouse", "ReleaseStock"):
+        functions.delete_function(FunctionName=f"Order-local-{task}")
+    shop.start(orderId="stuck", paymentMethod="pm_1")
+    assert shop.row("stuck", "NEEDS_PERSON").items() >= {"stock": "RESERVED", "payment": "REFUNDED"}.items()
+    [queue] = sqs.list_queues()["QueueUrls"]
+    [message] = sqs.receive_message(QueueUrl=queue, WaitTimeSeconds=20)["Messages"]
+    case = json.loads(message["Body"])
+    assert (case["saga"], case["orderId"]) == ("Order-local", "stuck")
+    answer = json.dumps({"decision": "CLOSE", "who": "on-call", "why": "released by hand"})
+    shop.aws.client("stepfunctions").send_task_success(taskToken=case["taskToken"], output=answer)
+    assert shop.row("stuck", "CLOSED")["closedBy"] == "on-call"
+
+    alarms = shop.aws.client("cloudwatch").describe_alarms()["MetricAlarms"]
+    watched = {alarm["MetricName"] for alarm in alarms if alarm["AlarmActions"] == [shop.outputs["alerts"]]}
+    assert watched >= {"ExecutionsFailed", "ExecutionsAborted", "ExecutionsTimedOut"}

@@ -1,0 +1,69 @@
+"""How many orders a second each limit allows, by what one order takes of it."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Final
+
+from handlers.domain.gateway import CHARGE_SECONDS, CONNECT_SECONDS
+from infra.settings import Settings
+
+if TYPE_CHECKING:
+    from tests.tools.scale.usage import Usage
+
+ORDERS_PER_SECOND: Final[int] = Settings.model_fields["orders_per_second"].default
+REQUESTS_PER_SECOND: Final[int] = Settings.model_fields["requests_per_second"].default
+REQUESTS: Final = 4
+"""Requests of one customer: the order, and three looks at how it goes."""
+TIMEOUT_SECONDS: Final = CONNECT_SECONDS + CHARGE_SECONDS
+"""How long a function waits for a gateway that does not answer."""
+
+STRIPE_ENDPOINT: Final = 25
+"""Requests a second that each of Stripe's endpoints takes from an account, unless Stripe raises it."""
+STRIPE: Final = 100
+"""The same for all endpoints together."""
+START_EXECUTION: Final = 300
+LAMBDAS: Final = 1_000
+ITEM_UNITS: Final = 1_000
+"""Write units a second that one DynamoDB item can take."""
+SKU_ORDERS: Final = ITEM_UNITS / 2
+"""An order writes the SKU's item once, in a transaction, which costs two units."""
+
+_STRIPE: Final = "https://docs.stripe.com/rate-limits"
+_AWS: Final = "https://docs.aws.amazon.com/"
+_STATES: Final = f"{_AWS}step-functions/latest/dg/service-quotas.html"
+_LAMBDA: Final = f"{_AWS}lambda/latest/dg/gettingstarted-limits.html"
+_DYNAMODB: Final = f"{_AWS}amazondynamodb/latest/developerguide/bp-partition-key-design.html"
+_NEW_TABLE: Final = f"{_AWS}amazondynamodb/latest/developerguide/on-demand-capacity-mode.html"
+
+
+@dataclass(frozen=True)
+class Limit:
+    """A limit, and the orders a second it allows in us-east-1."""
+
+    name: str
+    takes: str
+    orders: float
+    source: str = ""
+    sao_paulo_time: float | None = None
+    """Where it is lower there, as in most regions."""
+
+
+def limits(usage: Usage) -> list[Limit]:
+    """Every limit, the tightest first."""
+    silent = usage.function_seconds + TIMEOUT_SECONDS
+    found = [
+        Limit(f"`requestsPerSecond`, {REQUESTS_PER_SECOND}", f"{REQUESTS} requests", REQUESTS_PER_SECOND / REQUESTS),
+        Limit(f"`ordersPerSecond`, {ORDERS_PER_SECOND}", "1 start", ORDERS_PER_SECOND),
+        Limit("Stripe, at each endpoint", "1 request", STRIPE_ENDPOINT, _STRIPE),
+        Limit("Stripe, in all", f"{usage.gateway_calls} requests", STRIPE / usage.gateway_calls, _STRIPE),
+        Limit("StartExecution", "1", START_EXECUTION, _STATES, 150),
+        Limit("state transitions", f"{usage.transitions}", 5_000 / usage.transitions, _STATES, 800 / usage.transitions),
+        Limit("Lambda functions at once", f"{usage.function_seconds:.1f} s", LAMBDAS / usage.function_seconds, _LAMBDA),
+        Limit("Lambda functions, if the gateway is silent", f"{silent:.1f} s", LAMBDAS / silent, _LAMBDA),
+        Limit("one SKU that everybody buys", "1 write in a transaction", SKU_ORDERS, _DYNAMODB),
+        Limit("index of open orders", "2 writes", ITEM_UNITS / 2, _DYNAMODB),
+        Limit("index of orders by time", "2 writes", ITEM_UNITS / 2, _DYNAMODB),
+        Limit("a new orders table", "5 writes", 4_000 / 5, _NEW_TABLE),
+    ]
+    return sorted(found, key=lambda limit: limit.orders)

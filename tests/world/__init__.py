@@ -1,0 +1,1 @@
+"""The real handlers and state machines in the in-process world, in virtual time."""

@@ -1,0 +1,152 @@
+"""The metrics of the functions, read from the output of the real code."""
+
+from __future__ import annotations
+
+import io
+from contextlib import redirect_stdout, suppress
+from typing import TYPE_CHECKING, Any, Final, cast
+
+import pytest
+
+from handlers.domain import environment, wiring
+from handlers.domain.clock import iso
+from handlers.domain.errors import CestaError
+from handlers.domain.metrics import NAMESPACE, UNITS, Metric, emit
+from handlers.domain.reservations import ReservationState
+from handlers.domain.status import Status
+from tests.gateway.without_fence import WithoutFence
+from tests.inprocess.cancelling import cancel
+from tests.inprocess.functions import HERE, installed
+from tests.inprocess.scene import ORDER, Scene, charge
+from tests.inprocess.world import HOUR, START, Order
+from tests.kit.emf import emitted, json_lines
+from tests.world.api.world import BODY, World, down
+
+if TYPE_CHECKING:
+    from tests.kit.emf import Emitted
+
+
+def steps(scene: Scene, patch: pytest.MonkeyPatch) -> None:
+    """A charge that succeeds, one for each way to fail, and one that stays in doubt."""
+    for card in ("tok-ok", "tok-forcar-recusa", "tok-indisponivel"):
+        scene.order(card, card=card)
+        with suppress(CestaError):
+            scene.step("CobrarPagamento", card)
+    # Only a gateway without a fence leaves a doubt.
+    gateway = WithoutFence(scene.now)
+    patch.setitem(cast("Any", wiring.ADAPTERS), "simulator", wiring.Adapter(gateway.traits, lambda _: gateway))  # pyright: ignore[reportUnknownLambdaType]
+    for ago in (0, HOUR):
+        scene.order(f"doubt-{ago}", cobranca=charge("INICIADA", ago=ago))
+        with suppress(CestaError):
+            scene.step("EstornarPagamento", f"doubt-{ago}")
+    with suppress(CestaError):
+        scene.step("ConfirmarPedido", "p-404")
+
+
+def release(scene: Scene, _: pytest.MonkeyPatch) -> None:
+    """An order accepted ninety seconds ago gives its units back."""
+    scene.reserved()
+    scene.step("LiberarEstoque", criadoEm=iso(START - 90))
+
+
+def front_door(scene: Scene, patch: pytest.MonkeyPatch) -> None:
+    world = World(scene)
+    for order in (BODY, BODY, {**BODY, "quantidade": 3}):
+        world.post(order)
+    world.start(world.sqs.bodies[0], "{}")
+    (execution,) = scene.machines.executions.values()
+    execution.end("SUCCEEDED")
+    world.start(world.sqs.bodies[0])
+    world.rows[ORDER]["status"] = {"S": "CONFIRMADO"}
+    world.start(world.sqs.bodies[0])
+    scene.befalls("send_message", down())
+    world.post({**BODY, "pedidoId": "p-2"})
+    patch.delenv(environment.ORDERS_TABLE)
+    world.post({**BODY, "pedidoId": "p-3"})
+
+
+def rounds(scene: Scene, patch: pytest.MonkeyPatch) -> None:
+    scene.order("lost")
+    for order, status in (("dead", Status.COMPENSANDO), ("settled", Status.CONFIRMADO)):
+        scene.order(order, status=status)
+        scene.execution(order, "ABORTED")
+    scene.reserved("settled", ReservationState.SETTLED)
+    scene.order("alive", status=Status.COMPENSANDO)
+    scene.execution("alive", "RUNNING")
+    del scene.order("broken", status=Status.COMPENSANDO)["itens"]
+    scene.reconcile()
+    patch.delenv(environment.CREATED_QUEUE_URL)
+    scene.reconcile()
+
+
+def outage(scene, patch):
+    patch.setenv(environment.GATEWAY_WAIT_MINUTES, "720")
+    patch.setattr("handlers.outage.admission.MOST_WAITING", 0)
+    world = World(scene)
+    world.post(BODY)
+    world.start(world.sqs.bodies[0])
+    scene.reconcile()
+
+
+def cancellation(scene, _):
+    HERE.world = scene
+    scene.post(Order())
+    scene.settle(scene.now + HOUR)
+    cancel(scene)
+    scene.settle(scene.now + HOUR)
+
+
+SCENES: Final = (steps, release, front_door, outage, rounds, cancellation)
+
+
+@pytest.fixture(scope="module")
+def everything() -> list[Emitted]:
+    """What all of them emit, as functions of the stack dev."""
+    output = io.StringIO()
+    for play in SCENES:
+        with installed(quiet=False), pytest.MonkeyPatch.context() as patch, redirect_stdout(output):
+            patch.setenv("POWERTOOLS_SERVICE_NAME", "a-function")
+            patch.setenv(environment.STACK, "dev")
+            play(Scene(), patch)
+    return emitted(output.getvalue())
+
+
+def test_the_code_emits_exactly_the_metrics_that_are_declared(everything: list[Emitted]) -> None:
+    assert {metric.name: metric.unit for metric in everything} == {
+        name.value: unit.value for name, unit in UNITS.items()
+    }
+    assert {metric.namespace for metric in everything} == {NAMESPACE}
+
+
+def test_no_metric_has_more_dimensions_than_function_and_stack(everything: list[Emitted]) -> None:
+    """CloudWatch bills each combination: an order's id among them would be a metric for each order."""
+    assert {tuple(metric.dimensions.items()) for metric in everything} == {
+        (("service", service), ("stack", "dev")) for service in ("a-function", "gateway")
+    }
+
+
+def test_what_a_line_says_besides_is_masked_and_no_dimension(capsys: pytest.CaptureFixture[str]) -> None:
+    emit(Metric.ORDERS_RECEIVED, texts={"correlation_id": "p-1", "message": "card 4111 1111 1111 1111, tok-ok"})
+    output = capsys.readouterr().out
+    (line,) = json_lines(output)
+    assert line["correlation_id"] == "p-1"
+    assert not {"1111", "tok-ok"} & set(line["message"].replace(",", "").split())
+    (metric,) = emitted(output)
+    assert metric.dimensions.keys() == {"service", "stack"}
+
+
+def test_stock_is_held_from_the_orders_acceptance_to_its_release(everything: list[Emitted]) -> None:
+    assert [metric.values for metric in everything if metric.name == Metric.STOCK_HELD_SECONDS] == [[90]]
+
+
+def test_only_a_charge_whose_window_is_over_counts_as_in_doubt(everything: list[Emitted]) -> None:
+    assert [metric.values for metric in everything if metric.name == Metric.CHARGE_IN_DOUBT] == [[1]]
+
+
+@pytest.mark.parametrize("created", ["yesterday", None, 7, {}])
+def test_a_release_never_fails_for_what_it_measures(
+    world: World, created: Any, capsys: pytest.CaptureFixture[str]
+) -> None:
+    world.scene.reserved()
+    assert world.scene.step("LiberarEstoque", criadoEm=created) == {"liberada": 2, "semProduto": []}
+    assert Metric.STOCK_HELD_SECONDS not in {metric.name for metric in emitted(capsys.readouterr().out)}

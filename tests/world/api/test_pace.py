@@ -1,0 +1,60 @@
+"""The starters' pace: however many orders wait in the queue, the payment gateway gets only what it can take."""
+
+from __future__ import annotations
+
+from typing import Any, cast
+
+import pytest
+
+from tests.world.api.world import BODY, World
+
+
+class Clock:
+    """Takes the place of `time`: it moves only when somebody sleeps."""
+
+    def __init__(self) -> None:
+        self.now = 1_785_000_000.0
+        self.slept: list[float] = []
+
+    def time(self) -> float:
+        return self.now
+
+    monotonic = time
+
+    def sleep(self, seconds: float) -> None:
+        self.slept.append(seconds)
+        self.now += seconds
+
+
+@pytest.fixture
+def clock(world: World, monkeypatch: pytest.MonkeyPatch) -> Clock:
+    fake = Clock()
+    # Chalice leaves no trace of the modules it loaded, but the app's functions know them.
+    door: dict[str, Any] = cast("Any", world.app).routes["/pedidos"]["POST"].view_function.__wrapped__.__globals__
+    monkeypatch.setitem(door["Starter"].start_batch.__globals__, "time", fake)
+    return fake
+
+
+def test_a_quick_batch_lasts_as_long_as_its_orders_may_take(
+    world: World, clock: Clock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("SECONDS_PER_START", "0.2")
+    for order_id in ("p-1", "p-2", "p-3"):
+        assert world.post({**BODY, "pedidoId": order_id}).status == 202
+    assert world.start(*world.sqs.bodies) == []
+    assert len(world.sfn.inputs) == 3
+    assert clock.slept == [pytest.approx(0.6)]
+
+
+def test_a_slow_batch_does_not_wait(world: World, clock: Clock, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("SECONDS_PER_START", "0.2")
+    real = world.sfn.start_execution
+
+    def slow(**request: str) -> dict[str, str]:
+        clock.now += 3
+        return real(**request)
+
+    monkeypatch.setattr(world.sfn, "start_execution", slow)
+    world.post()
+    assert world.start(*world.sqs.bodies) == []
+    assert clock.slept == []

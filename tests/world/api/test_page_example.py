@@ -1,0 +1,87 @@
+"""The code that docs/api.md gives to web pages orders once, whatever happens to the answers."""
+
+from __future__ import annotations
+
+import json
+import shutil
+import subprocess
+from typing import TYPE_CHECKING, Any
+
+import pytest
+
+from infra import ROOT
+from tests.kit.markdown import blocks
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+NODE = shutil.which("node")
+pytestmark = pytest.mark.skipif(NODE is None, reason="needs node")
+
+(EXAMPLE,) = ("\n".join(block.lines) for block in blocks(ROOT / "docs/api.md") if block.tag == "js")
+PAGE = """
+const asked = [], answers = JSON.parse(process.argv[1]);
+globalThis.localStorage = {};
+globalThis.setTimeout = (done, time) => { asked.push(time / 1000); queueMicrotask(done); };
+AbortSignal.timeout = () => undefined;
+globalThis.fetch = async (url, { method = "GET", headers, body }) => {
+  asked.push([method, headers["Idempotency-Key"] ?? null, body ? JSON.parse(body).cartaoToken : null]);
+  const [status, content, retryAfter] = answers.shift();
+  if (!status) throw new TypeError("network");
+  return { status, ok: status < 300, headers: new Map([["Retry-After", retryAfter]]), json: async () => content };
+};
+(async () => {
+  const ends = [];
+  while (answers.length) ends.push(await buy({}, `tok-${ends.length}`, "").catch((error) => error.message));
+  console.log(JSON.stringify({ asked, ends }));
+})();
+"""
+LOST = [0]
+ACCEPTED = [202, {"pedidoId": "p-1", "status": "RECEBIDO"}]
+
+
+def after(*answers: Sequence[object]) -> tuple[list[Any], list[float], list[Any]]:
+    """The requests of a page that gets these answers, the seconds it waited, and what each purchase came to."""
+    assert NODE is not None
+    page = subprocess.run(
+        [NODE, "-e", EXAMPLE + PAGE, json.dumps(answers)], capture_output=True, text=True, check=True, timeout=60
+    )
+    seen: dict[str, list[Any]] = json.loads(page.stdout)
+    waits = [float(each) for each in seen["asked"] if isinstance(each, int | float)]
+    return [each for each in seen["asked"] if each not in waits], waits, seen["ends"]
+
+
+def stage(name: str, **more: object) -> list[object]:
+    return [200, {"pedidoId": "p-1", "etapa": name, **more}]
+
+
+def test_an_order_whose_answer_is_lost_is_repeated_under_its_key() -> None:
+    requests, waits, ends = after(LOST, [503, {}, "5"], ACCEPTED, stage("cobrando"), LOST, stage("confirmado"))
+    posts = [request for request in requests if request[0] == "POST"]
+    assert len(posts) == 3
+    assert len({key for _, key, _ in posts}) == 1
+    assert waits[:2] == [1, 5]
+    assert [(end["etapa"], end["earlier"]) for end in ends] == [("confirmado", False)]
+
+
+def test_a_refused_card_is_followed_by_another_one_under_a_new_key() -> None:
+    again = stage("cancelado", podeRefazer=True)
+    requests, _, ends = after(ACCEPTED, again, ACCEPTED, stage("confirmado"))
+    posts = [(key, card) for method, key, card in requests if method == "POST"]
+    assert len({key for key, _ in posts}) == 2
+    assert [card for _, card in posts] == ["tok-0", "tok-1"]
+    assert [end["etapa"] for end in ends] == ["cancelado", "confirmado"]
+
+
+def test_an_order_that_a_person_looks_at_keeps_its_key_and_a_refused_request_too() -> None:
+    refused = [400, {"detail": "Corrija"}]
+    requests, _, ends = after(refused, ACCEPTED, stage("em_analise"), ACCEPTED, stage("em_analise"))
+    assert len({key for method, key, _ in requests if method == "POST"}) == 1
+    assert ends[0] == "Corrija"
+
+
+def test_a_basket_that_changed_after_a_lost_answer_shows_the_order_that_exists() -> None:
+    conflict = [409, {"detail": "Já existe", "pedido": {"pedidoId": "p-1"}}]
+    requests, _, ends = after(conflict, stage("confirmado"))
+    assert [request[0] for request in requests] == ["POST", "GET"]
+    assert (ends[0]["etapa"], ends[0]["earlier"]) == ("confirmado", True)

@@ -1,0 +1,180 @@
+"""A customer gets back what the units were worth, once, wherever it is paid."""
+
+import os
+import random
+from collections import Counter
+
+import pytest
+
+from handlers.deciding.decisions import Choice
+from handlers.domain import environment
+from handlers.reconciliation.audit import AUDIT_SOURCE
+from tests.inprocess.cancelling import SHOP, send
+from tests.inprocess.functions import CONCILIADOR, RESERVATIONS, STOCK_TABLE
+from tests.inprocess.process import Moment
+from tests.inprocess.scene import REFUND
+from tests.inprocess.world import DAY, PRICE, Order
+from tests.world.cancellation.shop import ONE, TOTAL
+from tests.world.customer_wait.shop import Waiting
+
+
+@pytest.mark.parametrize("seed", range(40))
+def test_refunds_never_exceed_the_payment_and_add_up_to_the_centavo(shop, seed):
+    draw, shop.caller = random.Random(seed), SHOP  # noqa: S311
+    prices = {"sku-abc": draw.randint(1, 9999), "sku-cafe": draw.choice([0, 1, 3333])}
+    left = Counter({sku: draw.randint(1, 4) for sku in prices})
+    goods, freight = sum(prices[sku] * n for sku, n in left.items()), draw.randint(100, 3000)
+    discount = draw.randint(0, goods + freight - 100)
+    total = goods + freight - discount
+    for sku, price in prices.items():
+        shop.tables[STOCK_TABLE][sku]["precoCentavos"] = {"N": str(price)}
+    items = [{"sku": sku, "quantidade": n, "precoCentavos": prices[sku]} for sku, n in left.items()]
+    order = {"itens": items, "valorCentavos": total, "freteCentavos": freight, "descontoCentavos": discount}
+    send(shop, "/pedidos", Order().body() | order, caller=SHOP)
+    shop.wait()
+    cancelled = 0
+    while left:
+        if draw.random() < 0.2 and (kept := total - shop.payment["refunded"]):
+            shop.refund_in_dashboard(draw.randint(1, kept))
+        shop.befalls(REFUND, draw.choice([None, Moment.ANSWER_LOST, Moment.DIES_AFTER, Moment.LATE]))
+        before, sku = shop.payment["refunded"], draw.choice(sorted(left))
+        units = Counter({sku: draw.randint(1, min(left[sku], 2))})
+        assert shop.cancel(units, str(left.total())) == "EM_ANDAMENTO"
+        shop.wait()
+        left -= units
+        cancelled += prices[sku] * units[sku]
+        owed = cancelled * max(goods - discount, 0) // goods if left else total
+        assert shop.payment["refunded"] == max(before, owed) <= total
+    seen = shop.get()
+    assert sum(one["valorCentavos"] for one in seen["cancelamentos"]) == seen["estornadoCentavos"] == total
+    assert shop.back == (total, 3)
+
+
+def test_a_paid_pix_is_refunded(shop):
+    os.environ[environment.PAYMENT_METHODS] = "cartao pix"
+    shop.post(Waiting())
+    shop.wait(1)
+    assert shop.cancel() == "pedido-em-andamento"
+    shop.gateway.act_for_order("p-1", "pay")
+    for key, units in (("a", ONE), ("b", None)):
+        shop.wait()
+        shop.cancel(units, key)
+    shop.wait()
+    assert (shop.back, len(shop.payment["refunds"])) == ((TOTAL, 3), 2)
+
+
+def test_a_free_order_returns_only_stock(shop):
+    shop.caller = SHOP
+    send(shop, "/pedidos", Order().body() | {"valorCentavos": 0, "descontoCentavos": TOTAL}, caller=SHOP)
+    shop.wait()
+    shop.cancel()
+    shop.wait()
+    assert (shop.states, shop.payments(), shop.stock_now()[0]) == (["CONCLUIDO"], [], 10)
+
+
+@pytest.mark.parametrize("slower", [1, 25])
+def test_a_partial_refund_that_appears_after_its_500_is_paid_once(shop, slower):
+    shop.gateway._scale = slower  # 25 minutes are past the doubt window
+    shop.sell("tok-estorno-500-tardio")
+    shop.cancel(ONE)
+    shop.wait()
+    assert shop.times(REFUND) > 1
+    assert (shop.back, shop.states) == ((PRICE, 1), ["CONCLUIDO"])
+
+
+@pytest.mark.parametrize(("in_dashboard", "by_card"), [(False, 2 * PRICE), (True, TOTAL)])
+def test_what_a_person_paid_back_is_deducted_once(shop, in_dashboard, by_card):
+    shop.sell("tok-estorno-lento-31")
+    shop.cancel(ONE, "a")
+    shop.wait()
+    if in_dashboard:
+        shop.refund_in_dashboard(PRICE)
+    shop.decide(Choice.CLOSE)
+    shop.rounds(after=2 * DAY)
+    shop.cancel(key="b")
+    shop.rounds(after=2 * DAY)
+    assert (shop.back, shop.case) == ((by_card, 3), None)
+
+
+def test_a_refund_that_comes_back_is_a_case_until_it_is_paid(shop):
+    shop.sell("tok-estorno-devolvido")
+    shop.cancel(ONE)
+    shop.rounds(after=2 * DAY)
+    assert (shop.case, shop.states, shop.get()["estornadoCentavos"]) == (("cancel_refund", PRICE), ["EM_ANALISE"], 0)
+    shop.decide(Choice.RETRY)
+    assert (shop.back, shop.case) == ((PRICE, 1), None)
+    shop.rounds(after=2 * DAY)
+    shop.decide(Choice.CLOSE)
+    shop.rounds(after=40 * DAY)
+    assert (len(shop.payment["refunds"]), shop.case, shop.events.count("CancelamentoConcluido")) == (2, None, 1)
+
+
+def test_a_disputed_order_is_not_packed_and_its_cancellation_refunds_nothing(shop):
+    shop.sell("tok-contestado")
+    shop.wait(DAY)
+    shop.hear()
+    assert (shop.pack()["estado"], shop.cancel()) == ("entrega-nao-liberada", "fale-com-a-loja")
+    shop.rounds()
+    assert shop.case == ("payment_reversed", 0)
+    assert "do not ship" in shop.text()
+    shop.support_cancels()
+    assert (shop.case, shop.times(REFUND)) == (("cancel_refund", 0), 0)
+    shop.decide(Choice.CLOSE)
+    shop.rounds()
+    assert (shop.back, shop.case, shop.states) == ((0, 3), None, ["CONCLUIDO"])
+
+
+def test_the_audit_records_a_dashboard_refund_which_is_shown_and_not_paid_again(shop):
+    shop.sell()
+    shop.refund_in_dashboard(5000)
+    assert shop.call(CONCILIADOR, {"source": AUDIT_SOURCE})["diferencas"] == []
+    shop.rounds()
+    assert (shop.get()["estornadoCentavos"], shop.case) == (5000, None)
+    assert "R$210.00 were charged, and R$50.00 refunded" in shop.text()
+    assert [(one.code, one.amount) for one in shop.proposal(ONE).effects[:2]] == [("refund", 2000), ("before", 5000)]
+    shop.support_cancels(ONE)
+    assert shop.back == (PRICE, 1)
+
+
+@pytest.mark.parametrize("ships", [False, True])
+def test_a_full_dashboard_refund_stops_packing_until_a_person_decides(shop, ships):
+    shop.sell()
+    shop.refund_in_dashboard(TOTAL)
+    shop.call(CONCILIADOR, {"source": AUDIT_SOURCE})
+    shop.rounds()
+    assert (shop.case, shop.pack()["status"]) == (("payment_reversed", 0), 409)
+    assert "esperar a entrega" not in shop.text()
+    if ships:
+        shop.decide(Choice.CLOSE)
+        assert (shop.events[-1], shop.pack()["estado"]) == ("EntregaRetomada", "SEPARANDO")
+    else:
+        shop.support_cancels()
+    shop.rounds()
+    assert (shop.back, shop.case, shop.times(REFUND)) == ((TOTAL, 0 if ships else 3), None, 0)
+
+
+@pytest.mark.parametrize("where", ["in another way", "at the first release's gateway"])
+def test_money_that_no_gateway_can_refund_goes_to_a_person(shop, where):
+    if where == "in another way":
+        shop.sell("tok-captura-indisponivel")
+        shop.decide(Choice.CLOSE)
+        assert shop.cancel() == "fale-com-a-loja"
+    else:
+        shop.sell()
+        shop.order_row["cobranca"]["M"]["gateway"] = {"S": "legado"}
+        shop.tables[RESERVATIONS].clear()
+    for units, owed in ((ONE, PRICE), (None, 2 * PRICE)):
+        assert shop.proposal(units).effects[0].code == "by_hand"
+        shop.support_cancels(units)
+        assert shop.case == ("cancel_refund", owed)
+        shop.decide(Choice.CLOSE)
+    shop.rounds(after=2 * DAY)
+    assert (shop.back, shop.case, shop.payment["held"]) == ((0, 3), None, 0)
+
+
+def test_a_dashboard_refund_beside_one_in_doubt_starts_no_third(shop):
+    shop.sell("tok-estorno-500-tardio")
+    shop.after(REFUND, lambda: shop.refund_in_dashboard(2000))
+    shop.cancel(ONE)
+    shop.wait()
+    assert ([one["amount"] for one in shop.payment["refunds"]], shop.states) == ([PRICE, 2000], ["CONCLUIDO"])

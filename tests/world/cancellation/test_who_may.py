@@ -1,0 +1,216 @@
+"""Who may cancel what, and what they are told."""
+
+import json
+import os
+import random
+from collections import Counter
+from types import SimpleNamespace
+from unittest.mock import patch
+
+import pytest
+from click.testing import CliRunner
+
+from handlers.deciding.decisions import Progress
+from infra.cli import main
+from infra.ops.errors import CaseRefusedError
+from tests.inprocess import cancelling
+from tests.inprocess.cancelling import SHOP, body_of, send
+from tests.inprocess.functions import HERE, STOCK_TABLE
+from tests.inprocess.world import DAY, PRICE, Order
+from tests.world.cancellation.shop import ONE, TOTAL, Shop
+
+ROUTE = "/pedidos/{pedidoId}/cancelamentos"
+
+
+def test_before_packing_money_and_stock_go_back_and_nothing_ships(shop):
+    shop.sell()
+    assert shop.cancel() == "EM_ANDAMENTO"
+    assert shop.get()["mensagem"] == "Pedido cancelado. O estorno do valor está em andamento."
+    assert shop.pack()["estado"] == "entrega-cancelada"
+    shop.wait()
+    seen = shop.get()
+    assert [seen[name] for name in ("status", "etapa", "pago", "estornadoCentavos")] == [
+        "CONFIRMADO",
+        "cancelado",
+        True,
+        TOTAL,
+    ]
+    assert shop.back == (TOTAL, 3)
+    assert shop.events == ["PedidoPago", "CancelamentoAceito", "CancelamentoConcluido"]
+    assert "Order p-1: Cancelled" in shop.text()
+    shop.rounds(after=31 * DAY)
+    assert "verificarEm" not in shop.order_row
+
+
+def test_the_warehouse_packs_only_what_is_left(shop):
+    shop.sell()
+    shop.cancel({"sku-abc": 1, "sku-cafe": 1})
+    assert shop.pack()["itens"] == [{"sku": "sku-abc", "quantidade": 1, "precoCentavos": PRICE}]
+    shop.wait()
+    assert (shop.back, shop.get()["etapa"]) == ((2 * PRICE, 2), "confirmado")
+
+
+def test_during_the_capture_the_owner_is_told_to_come_back(shop):
+    shop.post(Order(faults={"CapturarPagamento": "antes:2"}))
+    shop.wait(5)
+    early = cancelling.cancel(shop)
+    assert (shop.status("p-1"), body_of(early)["estado"]) == ("CONFIRMADO", "pedido-em-andamento")
+    assert early.outcome.value["headers"]["Retry-After"] == "5"
+    shop.wait()
+    assert shop.cancel() == "EM_ANDAMENTO"
+
+
+def test_one_unit_is_cancelled_once_whatever_the_keys(shop):
+    shop.sell()
+    unit = {"sku-cafe": 1}
+    assert [shop.cancel(unit, key) for key in "aab"] == ["EM_ANDAMENTO", "EM_ANDAMENTO", "nada-a-cancelar"]
+    assert [shop.cancel(ONE, key) for key in "ab"] == ["chave-reutilizada", "pedido-em-andamento"]
+    shop.wait()
+    assert (shop.cancel(unit, "a"), shop.back) == ("CONCLUIDO", (PRICE, 1))
+
+
+@pytest.mark.parametrize(("key", "answer"), [("a", "EM_ANDAMENTO"), ("b", "nada-a-cancelar")])
+def test_two_requests_at_once_are_one_cancellation(shop, key, answer):
+    shop.sell()
+    shop.before("update_item", lambda: shop.cancel(key="a"))
+    assert shop.cancel(key=key) == answer
+    shop.wait()
+    assert (shop.states, shop.back) == (["CONCLUIDO"], (TOTAL, 3))
+
+
+def test_while_it_is_packed_only_the_warehouse_cancels(shop):
+    shop.sell()
+    shop.pack()
+    assert shop.cancel() == shop.cancel() == "AGUARDANDO_DEVOLUCAO"
+    assert shop.events.count("DevolucaoSolicitada") == 1
+    assert len(shop.get()["devolucao"]["itens"]) == 2
+    with pytest.raises(CaseRefusedError, match="being packed"):
+        shop.proposal()
+    shop.wait()
+    assert shop.back == (0, 0)
+    assert "Return requested" in shop.text()
+    shop.warehouse_cancels(ONE, "missing")
+    shop.wait()
+    assert shop.back == (PRICE, 0)
+    shop.warehouse_cancels(reporEstoque=True)
+    shop.wait()
+    assert (shop.back, shop.pack("DESPACHADA")["estado"]) == ((TOTAL, 2), "entrega-cancelada")
+
+
+def test_the_owner_has_seven_days_after_delivery_and_support_has_no_limit(shop):
+    shop.sell()
+    shop.pack()
+    shop.pack("ENTREGUE")
+    shop.wait(7 * DAY - 1)
+    assert shop.cancel(ONE, "a") == "AGUARDANDO_DEVOLUCAO"
+    shop.wait(2)
+    assert shop.cancel(ONE, "b") == "fale-com-a-loja"
+    assert shop.support_cancels() is Progress.DONE
+    assert (shop.back, shop.get()["entrega"]["estado"]) == ((TOTAL, 0), "ENTREGUE")
+
+
+def test_the_owner_cancels_twenty_times_at_most(shop):
+    shop.tables[STOCK_TABLE]["sku-abc"]["saldo"] = {"N": "30"}
+    shop.post(Order(units={"sku-abc": 30}))
+    for turn in range(21):
+        shop.wait()
+        assert shop.cancel(ONE, str(turn)) == ("EM_ANDAMENTO" if turn < 20 else "fale-com-a-loja")
+
+
+@pytest.mark.parametrize("restock", [False, True])
+def test_without_a_warehouse_the_shops_system_says_what_returns(shop, restock):
+    os.environ["WAREHOUSE"], shop.caller = "false", SHOP
+    shop.sell()
+    send(shop, ROUTE, {"reporEstoque": restock}, key="k", caller=SHOP)
+    shop.wait()
+    assert shop.back == (TOTAL, 3 * restock)
+
+
+def test_without_a_warehouse_nobody_else_cancels_through_the_api(shop):
+    os.environ["WAREHOUSE"] = "false"
+    shop.sell()
+    assert (shop.cancel(), shop.warehouse_cancels()) == ("fale-com-a-loja", "nada-a-cancelar")
+
+
+def test_only_support_cancels_an_order_of_an_earlier_release(shop):
+    os.environ["WAREHOUSE"], shop.caller = "false", SHOP
+    shop.sell()
+    del shop.order_row["pagoEm"], shop.order_row["eventos"]
+    assert shop.cancel() == "fale-com-a-loja"
+    assert shop.support_cancels(restock=True) is Progress.DONE
+    assert (shop.back, shop.events) == ((TOTAL, 3), ["CancelamentoAceito", "CancelamentoConcluido"])
+
+
+def test_another_customer_is_turned_away_from_both_routes(shop):
+    shop.sell()
+    other = {"authorizer": {"claims": {"sub": "bia"}}}
+    for route, status in ((ROUTE, 404), ("/entregas/{pedidoId}/cancelamentos", 403)):
+        assert body_of(send(shop, route, {}, key="k", caller=other))["status"] == status
+
+
+def test_a_declined_order_has_nothing_to_cancel(shop):
+    shop.sell("tok-forcar-recusa")
+    assert shop.cancel() == "nada-a-cancelar"
+
+
+@pytest.mark.parametrize(
+    ("body", "key", "field"),
+    [
+        ({}, None, "Idempotency-Key"),
+        ({"itens": []}, "k", "itens"),
+        ({"itens": None}, "k", "itens"),
+        ({"items": [{"sku": "sku-abc", "quantidade": 1}]}, "k", "items"),
+        ({"itens": [{"sku": "sku-abc", "quantidade": 0}]}, "k", "itens[0].quantidade"),
+        ({"itens": [{"sku": "sku-abc", "quantidade": 1}] * 2}, "k", "itens[1].sku"),
+        ({"reporEstoque": True}, "k", "reporEstoque"),
+    ],
+)
+def test_a_mistyped_request_never_means_everything(shop, body, key, field):
+    shop.sell()
+    assert [error["campo"] for error in body_of(send(shop, ROUTE, body, key=key))["erros"]] == [field]
+    assert shop.states == []
+
+
+def test_support_cancels_nothing_if_the_order_shipped_since_it_looked(shop):
+    shop.sell()
+    proposal = shop.proposal()
+    shop.pack()
+    shop.pack("DESPACHADA")
+    assert (shop.carry_out(proposal), shop.back) == (Progress.CHANGED, (0, 0))
+
+
+def test_the_command_says_what_it_would_do_and_then_does_it(shop):
+    shop.clients["sts"] = SimpleNamespace(get_caller_identity=lambda: {"Arn": "ana"})
+
+    def run(*more):
+        with patch("infra.cli.cancel.change", return_value=shop.target):
+            result = CliRunner().invoke(main, ["cancel", "p-1", "--by", "ana", "--why", "phone", "--wait", "0", *more])
+        shop.wait()
+        return result
+
+    shop.sell()
+    assert "refunded R$70.00.\nBack on sale: 1 × sku-abc." in run("--item", "sku-abc=1", "--dry-run").output
+    assert [run("--item", item).exit_code for item in ("sku-abc", "sku-abc=0", "sku-abc=3", "x=1")] == [2, 2, 1, 1]
+    assert shop.back == (0, 0)
+    assert json.loads(run("--item", "sku-abc=1", "--json").stdout)["plan"][0]["amount"] == PRICE
+    assert shop.back == (PRICE, 1)
+    assert "ana cancelled 1 × sku-abc, worth R$70.00: “phone”" in shop.text()
+
+
+def test_200_cancellations_race_the_warehouse_and_each_is_refunded_or_packed(shop):
+    draw, ends = random.Random(1), Counter()  # noqa: S311
+    for _ in range(200):
+        HERE.world = shop = Shop()
+        shop.sell()
+        shop.interleaved = True
+        racers = [cancelling.cancel(shop), cancelling.pack(shop)]
+        while running := [one for one in racers if not one.ended]:
+            draw.choice(running).step()
+        shop.interleaved = False
+        shop.wait()
+        ends[*(body_of(one)["estado"] for one in racers), shop.back] += 1
+    assert ends.keys() == {
+        ("EM_ANDAMENTO", "entrega-cancelada", (TOTAL, 3)),
+        ("AGUARDANDO_DEVOLUCAO", "SEPARANDO", (0, 0)),
+    }
+    assert min(ends.values()) >= 30

@@ -1,0 +1,304 @@
+"""One order waits for its customer, and meets whatever may happen meanwhile."""
+
+from dataclasses import replace
+from types import SimpleNamespace
+
+import pytest
+
+from handlers.deciding.decisions import Choice
+from handlers.domain import ledger
+from handlers.domain.clock import from_iso
+from handlers.domain.gateways import Gateways
+from handlers.reconciliation.audit import AUDIT_SOURCE
+from infra.local.gateway.answers import RefusedError
+from infra.order_saga.kept import in_flight
+from tests.gateway.without_fence import WithoutFence
+from tests.inprocess.functions import CONCILIADOR, DEFINITIONS, HUMAN, MACHINE, RESOURCES
+from tests.inprocess.person import cases, decide
+from tests.inprocess.process import Moment
+from tests.inprocess.promises import Watch, reservations
+from tests.inprocess.world import HOUR, MINUTE, START, Order
+from tests.world.customer_wait.shop import DEADLINE, Shop, Waiting
+from tests.world.outage.helpers import deny
+
+PIX, CARD = Waiting(), Waiting(card_token="tok-3ds")
+BOTH = pytest.mark.parametrize(("order", "action"), [(PIX, "pay"), (CARD, "authenticate")], ids=["pix", "3ds"])
+
+
+def once(when, moment):
+    left = [moment]
+    return lambda call: left.pop() if left and when(call) else None
+
+
+@BOTH
+def test_a_payment_is_confirmed_within_ten_seconds_of_a_hint_that_had_to_be_deferred(order, action):
+    shop = Shop(order)
+    seen = shop.get()
+    assert (seen["status"], seen["etapa"], seen["pago"]) == ("RECEBIDO", "aguardando_pagamento", False)
+    assert seen["acao"].keys() - {"tipo", "expiraEm"} == ({"copiaECola", "qrCodeUrl"} if order is PIX else {"url"})
+    assert from_iso(seen["acao"]["expiraEm"]) == pytest.approx(START + DEADLINE, abs=1)
+    shop.customer(action)
+    assert (shop.hint(), shop.hint()) == (202, 202)
+    shop.sold(within=10)
+    assert shop.looked_at[0] >= START + 5
+    assert shop.get()["pago"] and "acao" not in shop.get()
+    assert shop.hint(desistir=True) == 202
+    assert "desistiuEm" not in shop.row("p-1")
+
+
+@BOTH
+@pytest.mark.parametrize("seconds", [10, 440, DEADLINE - 3])
+def test_after_an_early_hint_and_a_lost_one_the_next_look_finds_the_payment(order, action, seconds):
+    shop = Shop(order)
+    shop.hint()
+    assert shop.after(seconds) == "RECEBIDO"
+    shop.customer(action)
+    shop.sold(within=4 * MINUTE)
+
+
+def test_a_card_that_needs_no_challenge_does_not_wait():
+    Shop(Waiting(card_token="tok-ok")).sold(within=0)
+
+
+@pytest.mark.parametrize(
+    ("order", "action", "refusal"),
+    [
+        (Order(card_token="tok-3ds"), None, "autenticacao"),
+        (CARD, "fail", "autenticacao"),
+        (Waiting(card_token="tok-3ds-recusa"), "authenticate", "saldo"),
+    ],
+)
+def test_declines(order, action, refusal):
+    shop = Shop(order)
+    if action:
+        shop.customer(action)
+    shop.ends("FALHOU_COMPENSADO", "CartaoRecusadoError", within=MINUTE)
+    assert shop.get()["motivoRecusa"] == refusal
+
+
+@BOTH
+def test_unpaid_it_is_cancelled_before_its_stock_is_released_and_cannot_be_paid_then(order, action):
+    shop, moments = Shop(order), set()
+    shop.looks.append(lambda: moments.add((shop.payments()[0]["status"], reservations(shop)["p-1"].is_active)))
+    assert shop.after(DEADLINE - 3) == "RECEBIDO"
+    assert [round((at - START) / MINUTE) for at in shop.looked_at] == [1, 2, 4, 7, 10, 13]
+    shop.round()
+    shop.expired(within=MINUTE)
+    assert moments == {("requires_action", True), ("canceled", True), ("canceled", False)}
+    assert (shop.get()["podeRefazer"], shop.get()["motivoRecusa"]) == (True, None)
+    with pytest.raises(RefusedError):
+        shop.customer(action)
+
+
+def test_a_second_challenge_gets_its_own_address_and_no_more_time():
+    shop = Shop(CARD)
+    first, payment = shop.get()["acao"], shop.gateway.payment(shop.payments()[0]["id"])
+    shop.gateway._payments[payment.payment_id] = replace(payment, status="requires_confirmation")
+    shop.gateway.url = "https://other.example"
+    shop.after(MINUTE)
+    assert shop.get()["acao"] == first | {"url": first["url"].replace("gateway.", "other.")}
+    shop.customer("authenticate")
+    shop.sold(within=MINUTE)
+
+
+def test_a_pix_that_fails_at_the_gateway_is_no_declined_card():
+    shop = Shop(PIX)
+    shop.customer("fail")
+    shop.expired(within=MINUTE)
+
+
+@pytest.mark.parametrize("gives_up", [False, True])
+def test_a_pix_that_is_paid_as_our_cancellation_arrives_is_sold(gives_up):
+    shop = Shop(Waiting(card_token="tok-pix-ultimo-segundo"))
+    shop.hint(desistir=gives_up)
+    shop.sold(within=10 if gives_up else HOUR)
+
+
+@pytest.mark.parametrize("order", [PIX, CARD])
+@pytest.mark.parametrize("during_a_look", [False, True])
+def test_giving_up_at_any_moment_ends_the_order_within_seconds_and_fails_no_attempt(order, during_a_look):
+    for steps in range(45):
+        shop = Shop(interleaved=True)
+        shop.watch = Watch(shop)
+        shop.answer(shop.post(order))
+        if during_a_look:
+            shop.after(10)
+            shop.hint()
+        for _ in range(steps):
+            shop.happen()
+        shop.hint(desistir=True)
+        assert "acao" not in shop.get()
+        shop.expired(within=10)
+        assert "ConflitoTransitorioError" not in shop.told(), shop.told()
+
+
+def test_a_hint_at_any_moment_of_a_look_gets_another():
+    for steps in range(25):
+        shop = Shop(PIX, interleaved=True)
+        shop.hint()
+        for _ in range(steps):
+            shop.happen()
+        shop.customer("pay")
+        shop.hint()
+        shop.sold(within=10)
+
+
+def test_giving_up_ends_an_ordinary_order_that_waits_for_the_gateway():
+    shop = Shop()
+    shop.down = True
+    shop.place(Order())
+    assert shop.after(HOUR) == "RECEBIDO"
+    shop.hint(desistir=True)
+    shop.expired(within=5 * MINUTE)
+
+
+@pytest.mark.parametrize(("card", "end"), [("tok-ok", Shop.expired), ("tok-debito", Shop.sold)])
+def test_giving_up_after_a_lost_answer_voids_what_can_be_voided(card, end):
+    shop = Shop(Order(card_token=card), fault_of=once(lambda call: call.name.endswith("/confirm"), Moment.DIES_AFTER))
+    assert shop.kept
+    shop.hint(desistir=True)
+    end(shop)
+
+
+def test_a_payment_after_the_cancellation_stays_failed_and_the_audit_calls_a_person():
+    shop = Shop(PIX)
+    shop.expired()
+    shop.customer("pay_after_cancel")
+    shop.hints.append({"acordar": "p-1"})
+    shop.after(HOUR)
+    shop.invoke(CONCILIADOR, "audit", {"source": AUDIT_SOURCE}, lambda _: None).start()
+    assert shop.after(MINUTE) == "FALHOU_COMPENSADO"
+    assert ["p-1" in message.body for message in shop.sqs.queues[HUMAN].messages] == [True]
+
+
+def test_a_thousand_hints_neither_pay_nor_fill_the_history():
+    shop = Shop(PIX, interleaved=True)
+    action = shop.get()["acao"]
+    for _ in range(1000):
+        shop.hints.append({"acordar": "p-1"})
+        shop.after(0.1)
+    assert shop.get()["acao"] == action
+    assert 15 < shop.executions_of("p-1")[0].states().count("AguardarPagamento") <= 1 + (shop.now - START) / 5
+
+
+@pytest.mark.parametrize("order", [PIX, CARD])
+def test_after_a_lost_answer_the_customer_gets_the_same_payment(order):
+    shop = Shop(order, fault_of=once(lambda call: call.name.endswith("/confirm"), Moment.DIES_AFTER))
+    assert "acao" not in shop.get()
+    shop.after(MINUTE)
+    (payment,) = shop.payments()
+    assert payment["id"] in str(shop.get()["acao"])
+    assert payment["requests"]["confirm"] == 1
+
+
+@pytest.mark.parametrize("moment", list(Moment))
+@pytest.mark.parametrize(("order", "action"), [(PIX, "pay"), (CARD, "authenticate"), (PIX, None), (CARD, None)])
+def test_one_fault_at_any_call_changes_nothing(order, action, moment, monkeypatch):
+    """Among them, the lost answer of an expiry: it must give the same refusal again."""
+    monkeypatch.setenv("PAYMENT_WAIT_SECONDS", "110")
+
+    def run(fault_of):
+        shop = Shop(order, fault_of=fault_of)
+        shop.after(80)
+        if action:
+            shop.customer(action)
+            shop.hints.append({"acordar": "p-1"})
+        shop.sold() if action else shop.expired()
+        assert str(shop.row("p-1")["eventos"]).count("PedidoAguardandoPagamento") == 1
+        return shop
+
+    for call in run(lambda _: None).calls:
+        if call.function in ("CobrarPagamento", "AguardarPagamento", "cesta-decisor") and call.name != "get_parameter":
+            run(once(call.__eq__, moment))
+
+
+@BOTH
+def test_an_outage_before_the_deadline_hides_no_action_and_loses_no_hint(order, action):
+    shop = Shop(order)
+    shop.after(7 * MINUTE)
+    shop.down = True
+    shop.customer(action)
+    shop.hint()
+    shop.after(10)
+    assert shop.get()["etapa"] == "aguardando_pagamento"
+    shop.down = False
+    shop.sold(within=MINUTE)
+
+
+@BOTH
+@pytest.mark.parametrize("paid", [False, True])
+def test_in_an_outage_at_the_deadline_it_waits_for_the_gateway_and_is_sold_if_paid(order, action, paid):
+    shop = Shop(order)
+    shop.down = True
+    if paid:
+        shop.customer(action)
+    assert (shop.after(2 * HOUR), shop.row("p-1")["lista"]) == ("RECEBIDO", {"S": "GATEWAY"})
+    assert "acao" not in shop.get()
+    shop.down = False
+    shop.sold() if paid else shop.expired()
+
+
+def test_after_an_outage_the_customer_has_the_whole_time():
+    shop = Shop()
+    shop.down = True
+    shop.place(PIX)
+    shop.after(HOUR)
+    shop.down = False
+    shop.after(5 * MINUTE)
+    assert from_iso(shop.get()["acao"]["expiraEm"]) > START + HOUR + DEADLINE
+
+
+def test_a_paid_pix_whose_order_cannot_be_confirmed_is_refunded():
+    shop = Shop(replace(PIX, faults={"ConfirmarPedido": "antes"}))
+    shop.customer("pay")
+    shop.ends("FALHOU_COMPENSADO", "ErroInesperado")
+    assert shop.payments()[0]["refunded"] == 21_000
+
+
+def test_a_wait_that_fails_undoes_the_order():
+    shop = Shop()
+    deny(shop, "update_item", lambda request: ":tokenDaEspera" in request["UpdateExpression"])
+    shop.place(PIX)
+    shop.ends("FALHOU_COMPENSADO", "DynamoDb.AccessDeniedException")
+    assert shop.payments()[0]["status"] == "canceled"
+
+
+@pytest.mark.parametrize("paid", [False, True])
+def test_an_execution_that_is_stopped_becomes_a_case_whose_retry_cancels_or_refunds(paid):
+    shop = Shop(PIX)
+    shop.executions_of("p-1")[0].end("ABORTED")
+    if paid:
+        shop.customer("pay")
+    shop.after(MINUTE)
+    assert "p-1" in cases(shop)
+    assert not shop.row("p-1").keys() & {"acao", "tokenDaEspera"}
+    assert decide(shop, "p-1", Choice.RETRY)
+    shop.ends("FALHOU_COMPENSADO", "ExecucaoInterrompida")
+    assert shop.payments()[0]["status"] == ("succeeded" if paid else "canceled")
+
+
+@BOTH
+@pytest.mark.parametrize("paid", [False, True])
+def test_an_execution_of_the_released_saga_sells_or_undoes_it(order, action, paid):
+    shop = Shop()
+    shop.machines.machines = {**DEFINITIONS, MACHINE: in_flight()[0].definition("pedido", RESOURCES, local=False)}
+    shop.place(order)
+    if paid:
+        shop.customer(action)
+    shop.sold() if paid else shop.ends("FALHOU_COMPENSADO", "AguardandoClienteError")
+
+
+@BOTH
+@pytest.mark.parametrize("paid", [False, True])
+def test_a_function_that_knows_nothing_of_waiting_sells_or_undoes_it(order, action, paid, monkeypatch):
+    shop = Shop(order)
+    monkeypatch.setattr(ledger, "CHARGE_ATTRIBUTES", ("status", "cobranca", "valorCentavos", "cartaoToken"))
+    if paid:
+        shop.customer(action)
+    shop.sold() if paid else shop.ends("FALHOU_COMPENSADO", "CartaoRecusadoError")
+
+
+def test_an_adapter_that_cannot_wait_is_never_asked_to(monkeypatch):
+    adapter = SimpleNamespace(traits=WithoutFence.traits)
+    monkeypatch.setattr(Gateways, "first", lambda _: ("simulator", adapter))
+    Shop(PIX).ends("FALHOU_COMPENSADO", "RequisicaoRejeitadaError")

@@ -1,0 +1,93 @@
+"""POST /entregas/{pedidoId}."""
+
+import json
+from copy import deepcopy
+
+import pytest
+from click.testing import CliRunner
+
+from infra.cli import main
+from tests.inprocess.process import Moment
+from tests.world.events.bus import get, report
+
+
+@pytest.fixture(autouse=True)
+def paid(place):
+    place(units={"sku-abc": 2})
+
+
+def test_an_order_is_packed_dispatched_and_delivered(scene, bus):
+    lines = [{"sku": "sku-abc", "quantidade": 2, "precoCentavos": 7000}]
+    assert report(scene, "SEPARANDO", rastreio=None) == (200, {"estado": "SEPARANDO", "itens": lines})
+    report(scene, "DESPACHADA", rastreio="AA1BR")
+    report(scene, "ENTREGUE")
+    assert bus.kinds()[3:] == ["PedidoEmSeparacao", "PedidoDespachado", "PedidoEntregue"]
+    shown, last = get(scene), bus.events[-1]["detail"]
+    assert shown["entrega"] == {"estado": "ENTREGUE", "rastreio": "AA1BR", "entregueEm": last["ocorridoEm"]}
+    assert (shown["etapa"], shown["mensagem"], last["rastreio"]) == ("confirmado", "Pedido entregue.", "AA1BR")
+
+
+def test_cesta_order_shows_each_step_and_the_tracking_code(scene, monkeypatch):
+    monkeypatch.setattr("infra.local.running.running_embedded", lambda: scene.target)
+    for state in ("SEPARANDO", "DESPACHADA", "ENTREGUE"):
+        report(scene, state, rastreio="AA1BR")
+    text, view = (
+        CliRunner().invoke(main, ["order", "p-1", *more], catch_exceptions=False).stdout for more in ([], ["--json"])
+    )
+    assert "Shipment:    delivered\nTracking:    AA1BR" in text
+    assert text.endswith("Ele foi entregue.\n  O código de rastreio é AA1BR.\n")
+    assert [line["code"] for line in json.loads(view)["timeline"][-3:]] == ["packing", "dispatched", "delivered"]
+
+
+def test_a_replayed_order_is_not_packed_again(scene, bus):
+    states = [report(scene, state)[1]["estado"] for state in ("SEPARANDO", "SEPARANDO", "DESPACHADA", "SEPARANDO")]
+    assert states == ["SEPARANDO", "SEPARANDO", "DESPACHADA", "DESPACHADA"]
+    assert bus.kinds()[3:] == ["PedidoEmSeparacao", "PedidoDespachado"]
+
+
+def test_a_tracking_code_is_added_or_corrected_but_not_by_a_stale_report(scene):
+    report(scene, "SEPARANDO")
+    report(scene, "ENTREGUE")
+    reports = (("DESPACHADA", "A"), ("ENTREGUE", "B"), ("DESPACHADA", "A"))
+    assert [report(scene, state, rastreio=code)[1]["rastreio"] for state, code in reports] == ["A", "B", "B"]
+
+
+@pytest.mark.parametrize("moment", Moment)
+def test_a_report_that_is_repeated_after_any_fault_makes_one_event(scene, bus, moment):
+    scene.befalls("update_item", moment)
+    report(scene, "SEPARANDO")
+    assert report(scene, "SEPARANDO")[1]["estado"] == "SEPARANDO"
+    scene.pass_time(60)
+    assert bus.kinds()[3:] == ["PedidoEmSeparacao"]
+
+
+def test_an_order_that_is_cancelled_during_the_report_is_not_packed(scene, bus):
+    scene.before("update_item", lambda: scene.order_row.update(entrega={"M": {"estado": {"S": "CANCELADA"}}}))
+    assert report(scene, "SEPARANDO")[1]["type"] == "urn:cesta:problema:entrega-cancelada"
+    assert bus.kinds()[3:] == []
+
+
+@pytest.mark.parametrize(
+    ("state", "more", "problem"),
+    [
+        *((state, {}, "entrega-fora-de-ordem") for state in ("DESPACHADA", "ENTREGUE")),
+        *((state, {}, "campos-invalidos") for state in ("LIBERADA", "CANCELADA", "separando", None, [], {})),
+        *(("SEPARANDO", {"rastreio": code}, "campos-invalidos") for code in ("", 7, "<b>", "a\n", "a" * 65, "tok-ok")),
+        ("SEPARANDO", {"endereco": "Rua A"}, "campos-invalidos"),
+        ("SEPARANDO", {"rastreio": "4242424242424242"}, "numero-de-cartao"),
+        ("SEPARANDO", {"order": "p-2"}, "pedido-nao-encontrado"),
+        ("SEPARANDO", {"order": "p 1"}, "campos-invalidos"),
+        *(
+            ("SEPARANDO", {"caller": caller}, "so-para-o-deposito")
+            for caller in (
+                {},
+                {"authorizer": {"claims": {"sub": "ana"}}},
+                {"identity": {"cognitoIdentityId": "ana", "userArn": "arn:aws:sts::1:assumed-role/pool/ana"}},
+            )
+        ),
+    ],
+)
+def test_a_bad_report_gets_a_problem_and_changes_nothing(scene, state, more, problem):
+    before = deepcopy(scene.tables)
+    assert report(scene, state, **more)[1]["type"] == f"urn:cesta:problema:{problem}"
+    assert scene.tables == before

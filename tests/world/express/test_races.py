@@ -1,0 +1,161 @@
+"""Express may die unheard. The Standard machine begins at the top, whatever Express has done."""
+
+import pytest
+
+from handlers.deciding.decisions import Choice
+from handlers.domain import wiring
+from handlers.reconciliation.decisions import waiting_since
+from handlers.reconciliation.rows import ReconcilerRows
+from tests.exhaustive.crash.points import every_point
+from tests.gateway.without_fence import WithoutFence
+from tests.inprocess.functions import CREATED, ORDERS, STARTER, STOCK_TABLE, switch_lane
+from tests.inprocess.person import decide
+from tests.inprocess.process import Moment
+from tests.inprocess.promises import broken_at_rest
+from tests.inprocess.traffic import traffic
+from tests.inprocess.world import HOUR, MINUTE, Order
+from tests.world.express.lane import SOLD, STEPS, UNDONE, Lane
+
+
+def throttled(function):
+    return lambda call: Moment.THROTTLED if call.function == function else None
+
+
+def standard_cannot_reserve_after(steps, **more):
+    world = Lane(**more)
+    run = world.start(steps)
+    world.fault_of = throttled(STEPS[0])
+    run.fail("Lambda.Unknown")
+    return world
+
+
+@pytest.mark.parametrize("steps", [1, 2])
+def test_what_express_reserved_and_authorised_is_undone_if_standard_cannot_reserve(steps):
+    world = standard_cannot_reserve_after(steps)
+    world.ends(UNDONE)
+    assert not any(payment["held"] for payment in world.payments())
+
+
+@pytest.mark.parametrize("steps", [3, 4])
+def test_what_express_confirmed_is_sold_if_standard_cannot_reserve(steps):
+    standard_cannot_reserve_after(steps).ends(SOLD)
+
+
+def test_the_old_arrow_releases_the_stock_of_a_paid_order():
+    assert standard_cannot_reserve_after(4, old_arrow=True).rest() == ("CONFIRMADO", "LIBERADA")
+
+
+@pytest.mark.parametrize("lane_stays_on", [True, False])
+@pytest.mark.parametrize("steps", range(5))
+def test_an_order_is_sold_although_its_run_dies_unheard(steps, lane_stays_on):
+    world = Lane()
+    world.start(steps).end("FAILED")
+    switch_lane(on=lane_stays_on)
+    world.ends(SOLD)
+    assert len(world.standard) == 1
+
+
+def test_messages_that_were_lost_before_the_run_do_not_delay_its_recovery():
+    world = Lane()
+    world.row("p-1")["reenvio"] = {"M": {"vezes": {"N": "5"}, "em": {"N": str(int(world.now))}}}
+    world.start(3).end("FAILED")
+    world.pass_time(3 * MINUTE)
+    world.round()
+    world.settle(world.now + MINUTE)
+    assert "pagoEm" in world.row("p-1")
+
+
+def test_a_run_that_outlives_the_move_to_a_gateway_without_a_fence_leaves_the_charge_to_standard(monkeypatch):
+    world = Lane()
+    run = world.start(1)
+    gateway = WithoutFence(world.now)
+    monkeypatch.setitem(wiring.ADAPTERS, "simulator", wiring.Adapter(gateway.traits, lambda _: gateway))
+    world.advance(run)
+    assert (run.state, "cobranca" in world.row("p-1")) == ("IniciarSagaPadrao", False)
+    world.settle(world.now + MINUTE)
+    assert "pagoEm" in world.row("p-1")
+
+
+def test_the_reconciler_gives_a_run_its_time_however_long_the_order_was_queued():
+    world = Lane()
+    world.pass_time(HOUR)
+    world.start(3)
+    world.round()
+    assert not world.sqs.queues[CREATED].messages
+    assert not world.is_case
+    assert waiting_since(ReconcilerRows(world.dynamo.client, ORDERS, now=lambda: world.now).read("p-1")) is None
+
+
+@pytest.mark.parametrize(
+    ("steps", "reason", "end"), [(2, "EXECUCAO_MORTA", UNDONE), (3, "PAGAMENTO_NAO_CAPTURADO", SOLD)]
+)
+def test_a_person_gets_a_dead_run_that_no_message_brings_back(steps, reason, end):
+    world = Lane()
+    world.start(steps).end("FAILED")
+    world.fault_of = throttled(STARTER)
+    for _ in range(24):
+        world.settle(world.now + HOUR)
+        world.round()
+    assert world.row("p-1")["causa"] == {"S": reason}
+    world.fault_of = lambda _: None
+    world.again()
+    world.settle(world.now + MINUTE)
+    assert not world.standard, "a late message starts the saga beside the person's resumption"
+    assert decide(world, "p-1", Choice.RETRY)
+    world.ends(end)
+
+
+@pytest.mark.parametrize("card", ["tok-ok", "tok-debito"])
+@pytest.mark.parametrize("steps", range(5))
+def test_a_run_that_goes_on_after_the_undoing_changes_nothing(steps, card):
+    world = Lane(Order(card_token=card), fault_of=throttled(STEPS[2]))
+    world.ends(UNDONE)
+    before = repr((world.tables, world.payments()))
+    late = world.double()
+    late._enter(STEPS[steps])
+    world.ends(UNDONE)
+    assert (late.status, late.state) == ("SUCCEEDED", "EntregueASagaPadrao")
+    assert repr((world.tables, world.payments())) == before
+
+
+def test_a_fault_at_any_call_of_the_starter_loses_no_sale():
+    whole = Lane()
+    whole.ends(SOLD)
+    points = [point for point in every_point(whole.calls) if point.function == STARTER and point.times == 1]
+    assert {point.name for point in points} == {"get_item", "update_item", "start_execution"}
+    for point in points:
+        Lane(fault_of=point).ends(SOLD)
+
+
+@pytest.mark.parametrize(("times", "by_the_reconciler"), [(5, False), (6, True)])
+def test_a_throttled_hand_over_is_repeated_and_then_left_to_the_reconciler(times, by_the_reconciler):
+    def fault(call):
+        return Moment.THROTTLED if call.function == "IniciarSagaPadrao" and call.invocation < times else None
+
+    world = Lane(Order(card_token="tok-forcar-recusa"), fault_of=fault)
+    world.ends(UNDONE)
+    assert ("reenvio" in world.row("p-1")) is by_the_reconciler
+    assert world.machines.express[0].status == ("FAILED" if by_the_reconciler else "SUCCEEDED")
+
+
+def test_goods_that_arrive_between_the_refusal_and_the_hand_over_do_not_revive_the_order():
+    world = Lane(Order(units={"sku-zerado": 1}))
+    world.start(1)
+    world.looks.clear()
+    world.tables[STOCK_TABLE]["sku-zerado"]["saldo"] = {"N": "5"}
+    world.settle(world.now + MINUTE)
+    assert (world.status("p-1"), world.row("p-1")["motivo"]["S"]) == ("FALHOU_SEM_RESERVA", "ReservaCanceladaError")
+    assert world.tables[STOCK_TABLE]["sku-zerado"]["saldo"] == {"N": "5"}
+
+
+def test_orders_wait_out_an_outage_on_the_standard_machine():
+    with traffic(express=True) as shop:
+        begin = shop.now + 10 * MINUTE
+        shop.outage("503", begin, HOUR)
+        shop.steady(shop.now, 80 * MINUTE, a_day=1_000)
+        shop.settle(begin + HOUR + 15 * MINUTE)
+        assert shop.count("status") == {"CONFIRMADO": len(shop.orders)}
+        assert broken_at_rest(shop) == []
+        on_standard = {execution.order for execution in shop.machines.executions.values()}
+        assert len(on_standard) < len(shop.orders)
+        assert on_standard == shop.waited != set()

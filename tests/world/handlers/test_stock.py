@@ -1,0 +1,381 @@
+"""Reservations of whole baskets: all lines or none, safe to repeat, and nothing ever lost or made up."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from itertools import product
+from typing import TYPE_CHECKING, Any, Final
+
+import pytest
+from botocore.exceptions import ClientError
+from hypothesis import given, settings
+from hypothesis import strategies as st
+
+from handlers.domain import transaction
+from handlers.domain.basket import MOST_LINES, OrderLine
+from handlers.domain.clock import iso
+from handlers.domain.errors import (
+    CestaError,
+    ConflitoTransitorioError,
+    ErroInesperado,
+    EstoqueInsuficienteError,
+    PrecoDivergenteError,
+    ReservaCanceladaError,
+    SkuInexistenteError,
+)
+from handlers.domain.reservations import KEPT_SECONDS, Reservations
+from handlers.domain.stock import PRICE_GRACE_SECONDS, Release, Stock
+from handlers.domain.table import MalformedItemError
+from tests.kit.dynamo import FakeDynamo, InTheWayError
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping, Sequence
+
+    from handlers.domain.errors import RefusalError
+
+
+NOW: Final = 1_785_000_000
+PRICE: Final = 4_590
+COFFEE, MILK, TEA = (OrderLine(sku, 2, PRICE) for sku in ("coffee", "milk", "tea"))
+BASKET: Final = (COFFEE, MILK)
+
+
+@pytest.fixture(autouse=True)
+def at_once(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Nobody waits between two attempts."""
+    monkeypatch.setattr(transaction, "_LONGEST_PAUSES", (0,) * 9)
+
+
+class Shop:
+    """Products with their balances, and the code's own way to them."""
+
+    def __init__(self, **balances: int) -> None:
+        self.products: dict[str, dict[str, Any]] = {
+            sku: {"sku": {"S": sku}, "saldo": {"N": str(units)}, "precoCentavos": {"N": str(PRICE)}}
+            for sku, units in (balances or {"coffee": 10, "milk": 10}).items()
+        }
+        self.tables: dict[str, dict[str, Any]] = {"stock": self.products, "reservations": {}}
+        self.dynamo = FakeDynamo({"stock": "sku", "reservations": "pedidoId"}, self.tables)
+        self.reservations = Reservations(self.dynamo.client, "reservations", now=lambda: NOW)
+        self.stock = Stock(self.dynamo.client, "stock", self.reservations)
+
+    def reserve(self, order_id: str = "p-1", lines: Sequence[OrderLine] = BASKET, *, ago: float = 0) -> None:
+        self.stock.reserve(order_id, lines, ordered_at=NOW - ago)
+
+    def state(self, order_id: str = "p-1") -> str:
+        """What became of the order's reservation; "" if there is none."""
+        return self.tables["reservations"].get(order_id, {}).get("estado", {"S": ""})["S"]
+
+    def balances(self) -> dict[str, int]:
+        return {sku: int(item["saldo"]["N"]) for sku, item in self.products.items()}
+
+    def before_call(self, number: int, act: Callable[[], object]) -> None:
+        """Somebody else acts just before the n-th call."""
+        calls = iter(range(99))
+
+        def outside(name: str, effect: Callable[[], Any]) -> Any:
+            if next(calls) == number:
+                act()
+            return effect()
+
+        self.dynamo.outside = outside
+
+    def others_are_in_the_way(self, times: int) -> None:
+        """So many transactions meet another one."""
+        left = iter(range(times))
+
+        def outside(name: str, effect: Callable[[], Any]) -> Any:
+            if name == "transact_write_items" and next(left, None) is not None:
+                raise InTheWayError
+            return effect()
+
+        self.dynamo.outside = outside
+
+
+# --- Reserving ---
+
+
+def test_a_basket_is_reserved_once_however_often_it_is_asked() -> None:
+    shop = Shop()
+    for _ in range(2):  # the first transaction may have landed and its answer been lost
+        shop.reserve()
+    assert shop.balances() == {"coffee": 8, "milk": 8}
+    assert shop.tables["reservations"] == {
+        "p-1": {
+            "pedidoId": {"S": "p-1"},
+            "estado": {"S": "ATIVA"},
+            "unidades": {"M": {"coffee": {"N": "2"}, "milk": {"N": "2"}}},
+            "ativaDesde": {"S": iso(NOW)},
+        }
+    }
+
+
+def test_the_buyer_of_the_last_unit_is_not_told_that_it_is_sold_out_after_a_lost_answer() -> None:
+    shop = Shop(coffee=2, milk=2)
+    for _ in range(2):
+        shop.reserve()
+    assert shop.balances() == {"coffee": 0, "milk": 0}
+
+
+REFUSED: Final[Mapping[str, tuple[dict[str, int], type[RefusalError], str]]] = {
+    "every short line is named, with what is left": (
+        {"coffee": 9, "milk": 1, "tea": 0},
+        EstoqueInsuficienteError,
+        '[{"sku":"milk","quantidade":2,"disponivel":1},{"sku":"tea","quantidade":2,"disponivel":0}]',
+    ),
+    "a missing product comes before a short one": (
+        {"coffee": 9, "milk": 1},
+        SkuInexistenteError,
+        '[{"sku":"tea"}]',
+    ),
+}
+
+
+@pytest.mark.parametrize("case", REFUSED)
+def test_one_bad_line_refuses_the_whole_basket(case: str) -> None:
+    balances, error, lines = REFUSED[case]
+    shop = Shop(**balances)
+    with pytest.raises(error) as refused:
+        shop.reserve(lines=(COFFEE, MILK, TEA))
+    assert str(refused.value).endswith(f"; lines: {lines}")
+    assert shop.balances() == balances
+
+
+def test_a_refused_reservation_cannot_arrive_after_its_order_ended() -> None:
+    """A first attempt without an answer may still be on its way when the second one is refused."""
+    shop = Shop(coffee=2, milk=1)
+    with pytest.raises(EstoqueInsuficienteError):
+        shop.reserve()
+    shop.products["milk"]["saldo"] = {"N": "100"}
+    with pytest.raises(ReservaCanceladaError):
+        shop.reserve()
+    assert (shop.balances(), shop.state()) == ({"coffee": 2, "milk": 100}, "CANCELADA")
+
+
+def test_a_reservation_that_lands_while_another_attempt_is_refused_counts() -> None:
+    shop = Shop(coffee=2, milk=2)
+    late = Shop()
+    late.tables, late.products = shop.tables, shop.products
+    late.dynamo.tables = shop.tables
+    shop.products["milk"]["saldo"] = {"N": "1"}
+
+    def goods_arrive_and_so_does_the_first_attempt() -> None:
+        shop.products["milk"]["saldo"] = {"N": "2"}
+        late.reserve()
+
+    shop.before_call(1, goods_arrive_and_so_does_the_first_attempt)
+    shop.reserve()
+    assert (shop.balances(), shop.state()) == ({"coffee": 0, "milk": 0}, "ATIVA")
+
+
+def test_two_orders_with_one_id_are_a_defect() -> None:
+    shop = Shop()
+    shop.reserve()
+    with pytest.raises(ErroInesperado, match="same id"):
+        shop.reserve(lines=(COFFEE,))
+
+
+def test_a_product_without_a_balance_is_an_error_not_a_refusal() -> None:
+    shop = Shop()
+    del shop.products["milk"]["saldo"]
+    with pytest.raises(MalformedItemError, match="saldo"):
+        shop.reserve()
+
+
+def test_the_longest_basket_fits_into_one_transaction() -> None:
+    lines = tuple(OrderLine(f"{number:064}", 1000, 10**9) for number in range(MOST_LINES))
+    shop = Shop(**{line.sku: 1000 for line in lines})
+    for item in shop.products.values():
+        item["precoCentavos"] = {"N": str(10**9)}
+    shop.reserve(lines=lines)
+    ((_, request),) = shop.dynamo.requests
+    assert len(request["TransactItems"]) <= 100
+    assert max(len(str(write)) for write in request["TransactItems"]) < 4096 * 2
+    assert len(str(request)) < 400 * 1024
+    assert shop.stock.release("p-1") == Release(MOST_LINES * 1000)
+
+
+# --- The price ---
+
+
+@pytest.mark.parametrize("price", [1, PRICE - 1, PRICE + 1])
+def test_an_invented_price_is_refused_with_the_current_one(price: int) -> None:
+    shop = Shop(coffee=10, milk=0)
+    with pytest.raises(PrecoDivergenteError) as refused:
+        shop.reserve(lines=(replace(COFFEE, price_cents=price), MILK))
+    expected = f'[{{"sku":"coffee","precoCentavos":{price},"precoAtualCentavos":{PRICE}}}]'
+    assert str(refused.value).endswith(expected)
+    assert shop.balances() == {"coffee": 10, "milk": 0}
+
+
+def test_a_product_without_a_price_cannot_be_ordered() -> None:
+    shop = Shop()
+    del shop.products["coffee"]["precoCentavos"]
+    with pytest.raises(PrecoDivergenteError, match='"precoAtualCentavos":null'):
+        shop.reserve()
+
+
+@pytest.mark.parametrize(
+    ("changed_ago", "ordered_ago", "counts"),
+    [
+        (60, 0, True),  # the customer had the page open
+        (PRICE_GRACE_SECONDS - 1, 0, True),
+        (PRICE_GRACE_SECONDS, 0, False),
+        (3600, 3601, True),  # the order waited for an hour in the queue, and the price changed meanwhile
+        (3600, 3600 - PRICE_GRACE_SECONDS, False),
+    ],
+)
+def test_the_price_before_counts_for_orders_made_until_a_quarter_of_an_hour_after_its_end(
+    changed_ago: int, ordered_ago: int, counts: bool
+) -> None:
+    shop = Shop()
+    shop.products["coffee"] |= {
+        "precoCentavos": {"N": "9999"},
+        "precoAnteriorCentavos": {"N": str(PRICE)},
+        "precoDesde": {"S": iso(NOW - changed_ago)},
+    }
+    if counts:
+        shop.reserve(ago=ordered_ago)
+    else:
+        with pytest.raises(PrecoDivergenteError):
+            shop.reserve(ago=ordered_ago)
+    assert shop.state() == ("ATIVA" if counts else "CANCELADA")
+
+
+# --- Other baskets in the way ---
+
+
+def test_a_conflict_is_neither_an_error_nor_a_refusal() -> None:
+    shop = Shop()
+    shop.others_are_in_the_way(9)
+    shop.reserve()
+    shop.others_are_in_the_way(9)
+    assert shop.stock.release("p-1") == Release(4)
+    assert shop.balances() == {"coffee": 10, "milk": 10}
+
+
+def test_after_many_conflicts_the_state_machine_tries_again_later() -> None:
+    shop = Shop()
+    shop.others_are_in_the_way(99)
+    with pytest.raises(ConflitoTransitorioError):
+        shop.reserve()
+    assert shop.state() == ""
+    shop.others_are_in_the_way(0)
+    shop.reserve()
+    shop.others_are_in_the_way(99)
+    with pytest.raises(ConflitoTransitorioError):
+        shop.stock.release("p-1")
+    assert shop.state() == "ATIVA"
+
+
+def test_a_reason_that_nobody_knows_is_not_taken_for_a_conflict() -> None:
+    shop = Shop()
+    answer: Any = {
+        "Error": {"Code": "TransactionCanceledException"},
+        "CancellationReasons": [{"Code": "None"}, {"Code": "ValidationError"}],
+    }
+
+    def outside(name: str, effect: Callable[[], Any]) -> Any:
+        raise ClientError(answer, name)
+
+    shop.dynamo.outside = outside
+    with pytest.raises(ClientError):
+        shop.reserve()
+
+
+# --- Releasing ---
+
+
+def test_releasing_gives_the_units_back_once() -> None:
+    shop = Shop()
+    shop.reserve()
+    assert [shop.stock.release("p-1") for _ in range(3)] == [Release(4), Release(0), Release(0)]
+    assert (shop.balances(), shop.state()) == ({"coffee": 10, "milk": 10}, "LIBERADA")
+    with pytest.raises(ReservaCanceladaError):
+        shop.reserve()
+
+
+def test_releasing_what_is_not_there_refuses_it_should_it_still_come() -> None:
+    shop = Shop()
+    assert [shop.stock.release("p-1") for _ in range(2)] == [Release(0), Release(0)]
+    with pytest.raises(ReservaCanceladaError):
+        shop.reserve()
+    assert (shop.balances(), shop.state()) == ({"coffee": 10, "milk": 10}, "CANCELADA")
+
+
+def test_a_reservation_that_lands_while_the_release_looks_is_released() -> None:
+    shop = Shop()
+    shop.before_call(1, shop.reserve)
+    assert shop.stock.release("p-1") == Release(4)
+    assert shop.balances() == {"coffee": 10, "milk": 10}
+
+
+def test_a_product_that_is_gone_does_not_hold_the_others_back() -> None:
+    shop = Shop()
+    shop.reserve()
+    del shop.products["milk"]
+    assert shop.stock.release("p-1") == Release(2, ("milk",))
+    assert shop.balances() == {"coffee": 10}
+
+
+@pytest.mark.parametrize("end", ["LIBERADA", "CANCELADA"])
+def test_what_was_undone_is_forgotten_once_no_execution_can_be_redriven(end: str) -> None:
+    shop = Shop()
+    if end == "LIBERADA":
+        shop.reserve()
+    shop.stock.release("p-1")
+    item = shop.tables["reservations"]["p-1"]
+    assert item["estado"] == {"S": end}
+    assert item["expiraEm"] == {"N": str(NOW + KEPT_SECONDS)}
+    assert "ativaDesde" not in item
+
+
+# --- Settling ---
+
+
+def test_settling_sells_the_units_once_and_keeps_the_record() -> None:
+    shop = Shop()
+    shop.reserve()
+    assert [shop.reservations.settle("p-1") for _ in range(2)] == [True, False]
+    assert (shop.balances(), shop.state()) == ({"coffee": 8, "milk": 8}, "EFETIVADA")
+    assert not {"ativaDesde", "expiraEm"} & shop.tables["reservations"]["p-1"].keys()
+    assert shop.stock.release("p-1") == Release(0)
+
+
+@pytest.mark.parametrize("state", ["", "CANCELADA", "LIBERADA"])
+def test_a_confirmed_order_without_its_units_needs_a_person(state: str) -> None:
+    shop = Shop()
+    if state == "LIBERADA":
+        shop.reserve()
+    if state:
+        shop.stock.release("p-1")
+    with pytest.raises(ErroInesperado, match=state or "missing"):
+        shop.reservations.settle("p-1")
+
+
+# --- All together ---
+
+Move = tuple[str, str, int]
+MOVES = [*product(["reserve", "release", "settle"], ["p-1", "p-2", "p-3"], range(1, 7))]
+
+
+@settings(max_examples=150, deadline=None)
+@given(coffee=st.integers(0, 12), milk=st.integers(0, 12), moves=st.lists(st.sampled_from(MOVES), max_size=30))
+def test_no_sequence_of_moves_loses_or_makes_up_stock(coffee: int, milk: int, moves: list[Move]) -> None:
+    shop = Shop(coffee=coffee, milk=milk)
+    held: dict[str, int] = {}
+    sold = 0
+    for move, order_id, units in moves:
+        try:
+            if move == "reserve":
+                shop.reserve(order_id, [replace(COFFEE, quantity=units), replace(MILK, quantity=units)])
+                held.setdefault(order_id, units if shop.state(order_id) == "ATIVA" else 0)
+            elif move == "release":
+                assert shop.stock.release(order_id).units == 2 * held.pop(order_id, 0)
+            elif shop.reservations.settle(order_id):
+                sold += held.pop(order_id)
+        except CestaError:
+            pass
+        left = sum(held.values()) + sold
+        assert shop.balances() == {"coffee": coffee - left, "milk": milk - left}
+        assert min(shop.balances().values()) >= 0

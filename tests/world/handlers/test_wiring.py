@@ -1,0 +1,68 @@
+"""Each function in its environment: what it needs, what it says when that is missing, and what it keeps."""
+
+from __future__ import annotations
+
+import tomllib
+from pathlib import Path
+
+import pytest
+
+from handlers.domain import environment, wiring
+from handlers.domain.errors import ErroInesperado
+from tests.inprocess.process import Moment
+from tests.inprocess.scene import BALANCE, Scene
+
+ROOT = Path(__file__).parents[3]
+ORDERS, STOCK, GATEWAY = environment.ORDERS_TABLE, environment.STOCK_TABLE, environment.GATEWAYS
+RESERVATIONS = environment.RESERVATIONS_TABLE
+
+
+@pytest.mark.parametrize(
+    ("step", "variable"),
+    [
+        ("ReservarEstoque", STOCK),
+        ("ReservarEstoque", RESERVATIONS),
+        ("LiberarEstoque", STOCK),
+        ("LiberarEstoque", RESERVATIONS),
+        ("EfetivarReserva", ORDERS),
+        ("EfetivarReserva", RESERVATIONS),
+        ("ConfirmarPedido", ORDERS),
+        ("CobrarPagamento", ORDERS),
+        ("CobrarPagamento", GATEWAY),
+        ("CapturarPagamento", ORDERS),
+        ("CapturarPagamento", GATEWAY),
+        ("EstornarPagamento", ORDERS),
+        ("EstornarPagamento", GATEWAY),
+    ],
+)
+def test_a_missing_variable_is_named_before_anything_is_done(
+    scene: Scene, monkeypatch: pytest.MonkeyPatch, step: str, variable: str
+) -> None:
+    row = scene.paid_order()
+    monkeypatch.delenv(variable)
+    for kept in (wiring.stock, wiring.reservations, wiring.orders, wiring.ledger, wiring.gateways):
+        kept.cache_clear()
+    with pytest.raises(ErroInesperado, match=variable):
+        scene.step(step)
+    assert scene.order_row is row, "nothing was written"
+
+
+def test_the_gateway_is_kept_between_invocations(scene: Scene) -> None:
+    assert wiring.connect("simulator") is wiring.connect("simulator")
+
+
+def test_the_sdk_may_repeat_any_write(scene: Scene) -> None:
+    for step in ("ReservarEstoque", "LiberarEstoque"):
+        scene.befalls("transact_write_items", Moment.REPEATED)
+        scene.step(step)
+    assert scene.stock_now() == (BALANCE, "LIBERADA")
+
+
+def test_what_is_vendored_is_pinned_to_what_is_tested() -> None:
+    """The zip's libraries are the very ones these tests ran with; boto3, and what it brings, is the runtime's own."""
+    pins = {line.strip().lower() for line in (ROOT / "handlers" / "requirements.txt").read_text().splitlines()}
+    lock = (ROOT / "requirements.lock").read_text().lower().replace("-", "_").splitlines()
+    assert {pin.split("==")[0] for pin in pins} == {"aws-lambda-powertools", "typing_extensions"}
+    assert {pin.replace("-", "_") for pin in pins} <= {line.split()[0] for line in lock if "==" in line}
+    declared = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]["dependencies"]
+    assert pins & set(declared), "the logger's library is pinned in both"

@@ -1,0 +1,426 @@
+"""Cases from the list to their end: the real saga, commands and decider, in a world in memory."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import replace
+from typing import TYPE_CHECKING, Any, Final
+
+import pytest
+from click.testing import CliRunner
+
+from handlers.deciding.decisions import MOST_ORDERS, Answer, Choice, Decision, Entry, Progress
+from handlers.deciding.run import AT_ONCE, TIMEOUT_SECONDS
+from handlers.domain.status import Status
+from handlers.reconciliation.audit import Difference, Mismatch
+from infra.cli import main
+from infra.ops import case_decisions, deployed_stack, human_queue
+from infra.ops.case_decisions import decide, decide_order, decisions
+from infra.ops.case_list import read_cases
+from infra.ops.cases import Step, plan
+from infra.ops.describe import describe
+from infra.ops.errors import CaseRefusedError
+from infra.ops.order import Pending, read_order
+from tests.inprocess.functions import DECIDER, DECISIONS, FUNCTIONS, HUMAN, ORDERS, RESUMPTION, body_of, installed
+from tests.inprocess.process import Moment
+from tests.inprocess.promises import broken_at_rest
+from tests.inprocess.scene import AMOUNT, CANCEL, LOOK_UP, ORDER, SKU, UNITS, Scene
+from tests.inprocess.world import DAY, HOUR, MINUTE, Order
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from click.testing import Result
+
+    from infra.ops.cases import Case
+    from tests.inprocess.process import Call
+
+
+RETRY: Final = Answer(Choice.RETRY, "ana", "the gateway is back")
+CLOSE: Final = Answer(Choice.CLOSE, "bia", "Pix, ticket 812", left_open=tuple(Pending))
+SETTLE: Final = Answer(Choice.SETTLE, "caio", "paid by Pix")
+WHO: Final = ("--by", "ana", "--why", "the gateway is back")
+STOCK: Final = 100
+
+
+class Shop(Scene):
+    """Its gateway can stop answering whoever undoes a payment."""
+
+    down = False
+
+    def _planned(self, call: Call) -> Moment | None:
+        return Moment.REQUEST_LOST if self.down and call.name in {CANCEL, LOOK_UP} else super()._planned(call)
+
+    def goes_on(self, seconds: float = HOUR) -> None:
+        self.settle(self.now + seconds)
+
+    def place(self, order_id: str = ORDER, card: str = "tok-ok", **faults: str) -> None:
+        self.post(Order(order_id, {SKU: UNITS}, card, faults))
+        self.goes_on()
+
+    def outage(self, orders: int = 1) -> list[Case]:
+        """So many orders became cases, and the gateway is back."""
+        self.down = True
+        for n in range(orders):
+            self.place(f"p-{n + 1}", ConfirmarPedido="antes")
+        self.down = False
+        return self.waiting()
+
+    def whole_run(self) -> None:
+        """The decider with all the time that it has on AWS."""
+        self.process(DECIDER, "", body_of(FUNCTIONS[DECIDER], {}), TIMEOUT_SECONDS, lambda _: None).start()
+        self.now += MINUTE
+
+    def waiting(self) -> list[Case]:
+        return read_cases(self.target).waiting
+
+    def progress(self, decision: Decision) -> list[Progress]:
+        found = decisions(self.target).read(decision.id)
+        assert found is not None
+        return [entry.progress for entry in found.entries]
+
+    def carry_out(self, answer: Answer) -> Progress:
+        decision = decide_order(self.target, ORDER, answer)
+        self.goes_on()
+        return self.progress(decision)[0]
+
+
+@pytest.fixture
+def shop(monkeypatch: pytest.MonkeyPatch) -> Iterator[Shop]:
+    with installed() as here:
+        here.world = shop = Shop(stock={SKU: STOCK})
+        monkeypatch.setattr(deployed_stack, "aws", {"prod": shop.target}.get)
+        monkeypatch.setattr(case_decisions, "who_asks", str)
+        yield shop
+
+
+def cesta(*arguments: str) -> Result:
+    return CliRunner().invoke(main, ["cases", *arguments, "-s", "prod"], catch_exceptions=False)
+
+
+# --- The list --------------------------------------------------------------------------------------------------------
+
+
+def test_on_call_sees_one_line_for_each_cause_with_the_most_money_first(shop: Shop) -> None:
+    shop.place("p-stock", EfetivarReserva="antes")
+    shop.place("p-unpaid", "tok-captura-indisponivel")
+    shop.place("p-shelf", "tok-forcar-recusa", LiberarEstoque="antes")
+    shop.place("p-fine")
+    shop.outage(3)
+    shop.dynamo.requests.clear()
+    assert [(group.cause, len(group.cases), group.amount) for group in read_cases(shop.target).groups] == [
+        ("gateway_silent", 3, 3 * AMOUNT),
+        ("unpaid", 1, AMOUNT),
+        ("not_settled", 1, 0),
+        ("not_released", 1, 0),
+    ]
+    assert [call for call, _ in shop.dynamo.requests] == ["query"] * 4
+    assert "Customers without their money back: 3, R$420.00" in cesta("list").output
+
+
+def test_a_case_is_listed_and_decided_without_its_message(shop: Shop) -> None:
+    shop.outage()
+    assert shop.order_row["tokenDoCaso"]["S"] not in "".join([*shop.sqs.bodies, cesta("list", "--json").output])
+    shop.sqs.queues[HUMAN].messages.clear()
+    assert [case.order for case in shop.waiting()] == [ORDER]
+    assert shop.carry_out(RETRY) is Progress.DONE
+    assert not shop.order_row.keys() & {"tokenDoCaso", "lista", "esperaDesde"}
+
+
+def test_the_simulation_adds_up_money_and_stock_and_changes_nothing(shop: Shop) -> None:
+    steps = plan(shop.outage(2), Choice.RETRY)
+    assert steps == [Step("refund_held", 2, 2 * AMOUNT), Step("release", 2 * UNITS), Step("ends_undone", 2)]
+    ran = cesta("retry", "--cause", "gateway_silent", *WHO, "--dry-run")
+    assert ran.exit_code == 0
+    assert ran.stderr.startswith("Acting on stack prod (AWS account 111122223333, us-east-1)\n")
+    assert "to set free: 2 (R$280.00)" in ran.stderr
+    assert shop.tables[DECISIONS] == {}
+
+
+# --- What is refused -------------------------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize(
+    ("answer", "code"),
+    [
+        (replace(CLOSE, left_open=(Pending.STOCK,)), "holds_money"),
+        (replace(CLOSE, left_open=(Pending.CHARGE,)), "holds_stock"),
+        (replace(RETRY, why=" \u202e\n"), "no_reason"),
+        (SETTLE, "not_closed"),
+    ],
+)
+def test_a_decision_that_would_hide_something_is_refused(shop: Shop, answer: Answer, code: str) -> None:
+    with pytest.raises(CaseRefusedError) as refused:
+        decide(shop.target, shop.outage(), answer)
+    assert (refused.value.code, shop.tables[DECISIONS]) == (code, {})
+
+
+@pytest.mark.parametrize(
+    ("status", "execution", "code"),
+    [
+        (Status.COMPENSANDO, "RUNNING", "working"),
+        (Status.COMPENSANDO, "ABORTED", "no_case_yet"),
+        (Status.CONFIRMADO, "ABORTED", "retry_first"),
+    ],
+)
+def test_an_order_that_the_saga_could_not_close_is_refused(
+    shop: Shop, status: Status, execution: str, code: str
+) -> None:
+    shop.order(status=status)
+    shop.execution(status=execution)
+    with pytest.raises(CaseRefusedError) as refused:
+        shop.carry_out(CLOSE)
+    assert refused.value.code == code
+
+
+def test_a_retry_does_not_undo_an_order_that_only_waits_in_the_queue(shop: Shop) -> None:
+    shop.order()
+    with pytest.raises(CaseRefusedError, match="waits for no decision"):
+        shop.carry_out(RETRY)
+
+
+def test_an_unpaid_order_is_not_shipped_with_its_debt_on_no_list(shop: Shop) -> None:
+    shop.place(card="tok-captura-indisponivel")
+    with pytest.raises(CaseRefusedError, match="until the customer has paid"):
+        shop.carry_out(CLOSE)
+    assert shop.carry_out(replace(CLOSE, left_open=())) is Progress.DONE
+    assert describe(read_order(shop.target, ORDER), shop.target).money_account.total.code == "waived"
+
+
+def test_a_dead_order_that_was_paid_in_another_way_is_closed_as_the_refusal_says(shop: Shop) -> None:
+    shop.place(card="tok-captura-indisponivel")
+    shop.executions_of(ORDER)[0].end("ABORTED")
+    shop.goes_on()
+    close = replace(CLOSE, left_open=())
+    with pytest.raises(CaseRefusedError, match="first cancel the payment"):
+        shop.carry_out(close)
+    shop.ask(f"/{shop.payments()[0]['id']}/cancel")
+    assert (shop.carry_out(RETRY), shop.carry_out(close), shop.money()) == (Progress.FAILED, Progress.DONE, 0)
+
+
+def test_a_card_number_in_the_reason_is_written_nowhere(shop: Shop) -> None:
+    shop.outage()
+    shop.carry_out(replace(RETRY, why="card 4111 1111 1111 1111 called"))
+    assert "4111 1111" not in str(shop.tables)
+    assert shop.order_row["justificativa"]["S"] == "card [card removed] called"
+
+
+# --- A group ---------------------------------------------------------------------------------------------------------
+
+
+def test_a_group_is_carried_out_a_few_at_a_time_after_the_laptop_is_closed(shop: Shop) -> None:
+    shop.outage(AT_ONCE + 2)
+    ran = cesta("retry", "--cause", "gateway_silent", *WHO, "--wait", "0", "--json")
+    assert (ran.exit_code, json.loads(ran.stdout)["result"]) == (1, "running")
+    assert shop.waiting() == [], "nobody is asked to decide them again"
+    shop.goes_on(1)
+    assert shop.held() == 2 * AMOUNT
+    assert "not begun: 2, under way: 20" in cesta("list").output
+    shop.goes_on()
+    assert (shop.held(), shop.stock_now()[0], shop.notices(), broken_at_rest(shop)) == (0, STOCK, [], [])
+    assert {row["responsavel"]["S"] for row in shop.tables[ORDERS].values()} == {"ana"}
+
+
+def test_a_stopped_decision_leaves_the_other_orders_as_cases(shop: Shop) -> None:
+    decision = decide(shop.target, shop.outage(AT_ONCE + 1), RETRY)
+    shop.goes_on(1)
+    assert cesta("stop", decision.id, "--by", "bia").exit_code == 0
+    shop.goes_on()
+    assert shop.progress(decision) == [*[Progress.DONE] * AT_ONCE, Progress.QUEUED]
+    assert (len(shop.waiting()), read_cases(shop.target).decisions, broken_at_rest(shop)) == (1, [], [])
+    assert cesta("stop", decision.id, "--by", "bia").exit_code == 1
+
+
+def test_a_decision_waits_for_a_whole_minute_of_answers_from_the_gateway(shop: Shop) -> None:
+    decision = decide(shop.target, shop.outage(), RETRY, when_back=True)
+    # Two good stretches, each shorter than a minute.
+    shop.befalls(LOOK_UP, *[None] * 20, *[Moment.REQUEST_LOST] * 2)
+    shop.whole_run()
+    assert shop.progress(decision) == [Progress.QUEUED]
+    shop.whole_run()
+    shop.goes_on()
+    assert (shop.progress(decision), shop.held()) == ([Progress.DONE], 0)
+
+
+def test_one_payment_that_cannot_be_looked_up_does_not_hold_up_its_group(shop: Shop) -> None:
+    decision = decide(shop.target, shop.outage(2), RETRY, when_back=True)
+    shop.order_row["cobranca"]["M"]["gateway"] = {"S": "stripe/gone"}
+    shop.whole_run()
+    shop.goes_on()
+    assert shop.progress(decision) == [Progress.FAILED, Progress.DONE]
+
+
+def test_the_largest_decision_fits_into_one_item(shop: Shop) -> None:
+    entry = Entry("p" * 64, "2026-08-07T13:04:11.000Z", 10**10, Progress.UNDELIVERED, 50, 2 * 10**9)
+    decisions(shop.target).add(Decision("d", entry.seen, RETRY, "died", (entry,) * MOST_ORDERS))
+    assert len(json.dumps(shop.tables[DECISIONS])) < 400_000
+
+
+# --- Twice, late, and side by side -----------------------------------------------------------------------------------
+
+
+def test_an_order_that_fails_again_is_a_new_case_which_an_old_decision_does_not_reach(shop: Shop) -> None:
+    seen = shop.outage()
+    shop.down = True
+    assert shop.carry_out(RETRY) is Progress.FAILED
+    late = decide(shop.target, seen, CLOSE)
+    shop.goes_on()
+    assert shop.progress(late) == [Progress.CHANGED]
+    assert [case.since for case in shop.waiting()] == [seen[0].since]
+    assert shop.notices(), "the alarm goes on"
+
+
+@pytest.mark.parametrize("dead", [False, True])
+def test_of_two_people_who_decide_at_once_the_second_hears_that_nothing_was_done(shop: Shop, dead: bool) -> None:
+    shop.outage()
+    if dead:
+        shop.executions_of(ORDER)[0].end("ABORTED")
+        shop.goes_on()
+    seen = shop.waiting()
+    first, second = decide(shop.target, seen, RETRY, key="a"), decide(shop.target, seen, CLOSE, key="b")
+    shop.goes_on()
+    assert (shop.progress(first), shop.progress(second)) == ([Progress.DONE], [Progress.CHANGED])
+    assert (shop.status(ORDER), len(shop.executions_of(ORDER))) == (Status.FALHOU_COMPENSADO, 1 + dead)
+
+
+def test_a_decider_that_dies_after_answering_is_followed_by_one_that_tells_the_truth(shop: Shop) -> None:
+    shop.outage()
+    shop.befalls("send_task_success", Moment.DIES_AFTER)
+    assert shop.carry_out(RETRY) is Progress.DONE
+    assert shop.times("send_task_success") == 1
+
+
+def test_a_retry_that_failed_takes_no_credit_for_the_closing_that_followed(shop: Shop) -> None:
+    retry = decide(shop.target, shop.outage(), RETRY)
+    shop.down = True
+    shop.goes_on(30)
+    assert decisions(shop.target).hold(retry.id, now=shop.now, until=int(shop.now) + 90 * MINUTE)
+    shop.goes_on()
+    assert (shop.carry_out(CLOSE), shop.progress(retry)) == (Progress.DONE, [Progress.FAILED])
+
+
+def test_a_second_run_leaves_alone_what_the_first_one_holds(shop: Shop) -> None:
+    decision = decide(shop.target, shop.outage(), RETRY)
+    assert decisions(shop.target).hold(decision.id, now=shop.now, until=int(shop.now) + TIMEOUT_SECONDS)
+    shop.goes_on(TIMEOUT_SECONDS - 1)
+    assert shop.progress(decision) == [Progress.QUEUED]
+
+
+def test_an_order_whose_token_is_wrong_stays_a_case_and_can_be_resumed(shop: Shop) -> None:
+    shop.outage()
+    shop.order_row["tokenDoCaso"] = {"S": "from a backup"}
+    assert shop.carry_out(RETRY) is Progress.UNDELIVERED
+    assert len(shop.waiting()) == 1
+    shop.executions_of(ORDER)[0].end("ABORTED")
+    shop.goes_on()
+    assert shop.carry_out(RETRY) is Progress.DONE
+
+
+@pytest.mark.parametrize("detail", [None, "not JSON", '{"Error": 3}', '{"Error": "ErroInesperado"}'])
+def test_a_dead_order_is_resumed_without_the_reconciler_whatever_its_row_says(shop: Shop, detail: str | None) -> None:
+    shop.paid_order().update({"detalhe": {"S": detail}} if detail else {})
+    shop.execution(status="FAILED")
+    assert (shop.carry_out(RETRY), shop.held()) == (Progress.DONE, 0)
+
+
+@pytest.mark.parametrize(("call", "result"), [("put_item", "unknown"), ("invoke", "unknown"), ("get_item", "running")])
+def test_ctrl_c_during_a_decision_says_what_is_known_of_it(shop: Shop, call: str, result: str) -> None:
+    shop.outage()
+    shop.before("put_item", lambda: shop.after(call, _ctrl_c))
+    ran = cesta("retry", ORDER, *WHO, "--json")
+    assert (ran.exit_code, json.loads(ran.stdout)["result"]) == (1, result)
+
+
+def _ctrl_c() -> None:
+    raise KeyboardInterrupt
+
+
+# --- Left open -------------------------------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize(("sold", "stock"), [(False, (STOCK, "LIBERADA")), (True, (STOCK - UNITS, "EFETIVADA"))])
+def test_what_a_closed_case_left_open_is_listed_until_it_is_settled(
+    shop: Shop, sold: bool, stock: tuple[int, str]
+) -> None:
+    shop.outage()
+    assert shop.carry_out(CLOSE) is Progress.DONE
+    shop.goes_on(2 * DAY)
+    shop.reconcile()
+    assert "closed by bia with R$140.00 and 2 units left open" in cesta("list").output
+    assert (shop.waiting(), shop.notices()) == ([], [])
+    with pytest.raises(CaseRefusedError, match="cesta cases settle"):
+        shop.carry_out(RETRY)
+    shop.befalls("update_item", None, Moment.DIES_AFTER)
+    assert shop.carry_out(replace(SETTLE, sold=sold)) is Progress.DONE
+    assert (read_cases(shop.target).left_open, shop.stock_now()) == ([], stock)
+    view = describe(read_order(shop.target, ORDER), shop.target)
+    assert (view.money.code, view.stock.code, view.next.action) == (
+        "settled_by_hand",
+        "sold" if sold else "free",
+        "none",
+    )
+    assert view.timeline[-1].details["by"] == "caio"
+
+
+def test_a_debt_that_is_found_again_says_that_it_was_settled_and_takes_no_old_decision(shop: Shop) -> None:
+    shop.place(card="tok-cobranca-muito-tardia")
+    shop.carry_out(CLOSE)
+    seen = read_cases(shop.target).left_open
+    shop.carry_out(SETTLE)
+    shop.reconcile()
+    shop.carry_out(CLOSE)
+    late = decide(shop.target, seen, SETTLE)
+    shop.goes_on()
+    assert shop.progress(late) == [Progress.CHANGED]
+    assert 'It was settled once before: "paid by Pix"' in cesta("list").output
+
+
+def test_the_units_of_a_confirmed_order_never_go_back_on_sale(shop: Shop) -> None:
+    shop.place(EfetivarReserva="antes")
+    assert (shop.carry_out(CLOSE), shop.carry_out(SETTLE)) == (Progress.DONE, Progress.DONE)
+    assert shop.stock_now() == (STOCK - UNITS, "EFETIVADA")
+
+
+def test_what_turns_up_in_a_closed_order_is_not_undone_behind_a_person_s_back(shop: Shop) -> None:
+    shop.closed_order(status=Status.RESOLVIDO_MANUALMENTE)
+    shop.reserved()
+    shop.reconcile()
+    with pytest.raises(CaseRefusedError, match="was closed by a person"):
+        shop.carry_out(RETRY)
+    assert shop.carry_out(CLOSE) is Progress.DONE
+    assert [case.order for case in read_cases(shop.target).left_open] == [ORDER]
+
+
+# --- Messages that are no case ---------------------------------------------------------------------------------------
+
+
+def test_a_notice_stays_until_a_person_discards_it_and_a_call_cannot_be_discarded(shop: Shop) -> None:
+    shop.outage()
+    assert cesta("discard", ORDER).exit_code == 1
+    died = {"detail": {"executionArn": f"{RESUMPTION.replace('stateMachine', 'execution')}:p-9-c1"}}
+    bodies: list[Any] = [{"requestPayload": {"source": "aws.events"}}, {"requestPayload": died}, {"pedidoId": "gone"}]
+    for body in (Difference(ORDER, Mismatch.OTHER_AMOUNT, "pi_1").message(), "not JSON", *map(json.dumps, bodies)):
+        shop.sqs.put(HUMAN, body)
+    shop.carry_out(RETRY)
+    strays = json.loads(cesta("list", "--json").output)["strays"]
+    assert [stray["id"] for stray in strays] == [ORDER, "m-4", "m-5", "p-9", "gone"]
+    assert [stray["id"] for stray in strays if stray["harmless"]] == ["m-5"]
+    assert "The books differ" in cesta("list").output
+    assert [cesta("discard", stray["id"]).exit_code for stray in strays] == [0] * 5
+    assert shop.sqs.queues[HUMAN].messages == []
+
+
+@pytest.mark.parametrize("text", ["p; reboot", "$(reboot)", "p\nThen: reboot", "\x1b[2Jreboot"])
+def test_a_message_cannot_put_a_command_into_what_operators_copy(shop: Shop, text: str) -> None:
+    shop.sqs.put(HUMAN, json.dumps({"pedidoId": text, "pagamentoId": "pi_1", "motivo": text}))
+    printed = cesta("list").output
+    assert "discard m-1" in printed
+    assert "reboot" not in printed
+
+
+def test_ctrl_c_while_the_queue_is_read_hides_no_message_from_the_alarm(shop: Shop) -> None:
+    message = shop.sqs.put(HUMAN, "{}")
+    shop.after("receive_message", lambda: shop.before("receive_message", _ctrl_c))
+    with pytest.raises(KeyboardInterrupt), human_queue.leased_messages(shop.target):
+        pass
+    assert (message.receives, message.visible_at) == (1, shop.now)

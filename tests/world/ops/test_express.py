@@ -1,0 +1,208 @@
+"""What people see of an order of the Express lane, which has no history, and what they may decide about it."""
+
+import html
+from datetime import UTC, datetime
+
+import pytest
+
+from handlers.deciding.decisions import Choice
+from handlers.domain.environment import GATEWAY_WAIT_MINUTES, WAREHOUSE
+from infra.local.gateway.answers import UNAVAILABLE
+from infra.ops.cases import case_of
+from infra.ops.describe import describe
+from infra.ops.errors import CaseRefusedError
+from infra.ops.lab.scenes import scenes_of
+from infra.ops.order import read_order
+from infra.ops.panel.app import create_app
+from infra.ops.way import OUT, STATIONS
+from infra.ops.words import PORTUGUESE, Words
+from tests.inprocess.functions import CREATED, installed
+from tests.inprocess.world import DAY, Order
+from tests.kit.stories import stack_of
+from tests.unit.panel.test_doors import HOME, AnybodyAs
+from tests.world.cancellation.shop import ONE, Shop
+
+STEPS = [state for state, station in STATIONS.items() if station in OUT]
+SOLD = dict.fromkeys(OUT, "done")
+
+
+@pytest.fixture(autouse=True)
+def _functions():
+    with installed() as here:
+        Seen.here = here
+        yield
+
+
+class Seen(Shop):
+    def __init__(self, **options):
+        super().__init__(**{"express": True, **options})
+        self.here.world = self
+
+    @property
+    def view(self):
+        return describe(read_order(self.target, "p-1"), self.target, datetime.fromtimestamp(self.now, UTC))
+
+    @property
+    def scenes(self):
+        return [scene.code for scene in scenes_of(read_order(self.target, "p-1"))]
+
+    def lose_every_message(self):
+        for _ in range(2):
+            self.wait(DAY)
+            self.reconcile()
+            self.sqs.queues[CREATED].messages.clear()
+
+    def page(self):
+        self.clients["cloudwatch"] = stack_of(None).cloudwatch
+        client = create_app(self.target, AnybodyAs(4680, "joana")).test_client()
+        return html.unescape(client.get("/orders/p-1", base_url=HOME, query_string={"lang": "pt"}).text)
+
+
+def said(view):
+    return view.verdict, view.headline, view.tell, view.support, view.stop, view.way, view.next.action, view.stage
+
+
+def stopped_before(step):
+    shop = Seen(stops_in=[step])
+    shop.sell()
+    return shop
+
+
+def up_to(step, mark):
+    return {**dict.fromkeys(OUT[: OUT.index(STATIONS[step])], "done"), STATIONS[step]: mark}
+
+
+@pytest.mark.parametrize(
+    ("card", "faults"),
+    [
+        ("tok-ok", {}),
+        ("tok-debito", {}),
+        ("tok-forcar-recusa", {}),
+        ("tok-ok", {"ConfirmarPedido": "antes"}),
+        ("tok-ok", {"CobrarPagamento": "depois"}),
+        ("tok-captura-indisponivel", {}),
+        ("tok-estorno-indisponivel", {"ConfirmarPedido": "antes"}),
+    ],
+)
+def test_support_and_the_lab_say_the_same_on_either_lane(card, faults):
+    seen = []
+    for express in (False, True):
+        shop = Seen(express=express)
+        shop.sell(card, **faults)
+        assert bool(shop.view.express_at) == express
+        seen.append((said(shop.view), shop.scenes))
+    assert seen[0] == seen[1]
+
+
+def test_a_sale_shows_only_the_times_that_its_row_has():
+    shop = Seen()
+    shop.sell()
+    view = shop.view
+    assert [(line.code, line.state) for line in view.timeline] == [
+        *(("accepted", ""), ("express", "")),
+        *(("done", "CobrarPagamento"), ("done", "ConfirmarPedido"), ("sold", "")),
+    ]
+    assert (view.executions, view.ended) == ([], view.timeline[-1].at)
+    assert [entry.at for entry in (*view.money_account.entries, *view.stock_account.entries)] == [None] * 3
+    assert "it went through every step" in shop.text()
+
+
+@pytest.mark.parametrize("step", STEPS)
+def test_an_order_between_two_steps_is_nobody_s_to_decide_and_sells_if_its_run_died(step):
+    shop = stopped_before(step)
+    view = shop.view
+    assert (view.next.action, view.next.code, view.waiting) == ("wait", "express", None)
+    assert (view.stop.code, view.stop.state, view.way.marks) == ("in", step, up_to(step, "now"))
+    assert view.verdict == ("confirmed" if view.status == "CONFIRMADO" else "running")
+    assert "está na via expressa" in shop.page()
+    assert shop.scenes == ["placed"], "the Standard machine may yet tell them otherwise"
+    with pytest.raises(CaseRefusedError, match="working"):
+        case_of(read_order(shop.target, "p-1"))
+    shop.rounds()
+    assert (shop.view.headline, shop.view.way.marks) == ("paid", SOLD)
+    assert {"sent_again", "handed_over"} <= {line.code for line in shop.view.timeline}
+
+
+@pytest.mark.parametrize("step", STEPS)
+def test_a_case_without_an_execution_says_where_it_stopped_and_can_be_resumed(step):
+    shop = stopped_before(step)
+    shop.lose_every_message()
+    view, confirmed = shop.view, shop.view.status == "CONFIRMADO"
+    assert (view.next.action, view.support, view.executions) == ("decide", "remind", [])
+    assert (view.stop.code, view.stop.state, view.way.marks) == ("stopped", step, up_to(step, "wait"))
+    assert (view.next.code == "decide_take") == (step == "CapturarPagamento"), "retrying it takes money"
+    assert shop.scenes[-1] == "asks"
+    shop.decide(Choice.RETRY)
+    marks = shop.view.way.marks
+    assert (shop.view.verdict, shop.view.next.code) == ("confirmed" if confirmed else "undone", "all_well")
+    assert marks == SOLD if confirmed else marks["undone"] == "back"
+    assert (marks.get("charge") == "undone") == (step == "ConfirmarPedido")
+    assert shop.scenes[-1] == shop.view.status
+
+
+def test_an_approval_that_both_machines_saw_is_told_once():
+    shop = Seen()
+    shop.sell(ConfirmarPedido="antes")
+    assert [line.state for line in shop.view.timeline].count("CobrarPagamento") == 1
+    assert shop.view.stock_account.entries[0].at is None, "the Standard machine only found the reservation"
+
+
+def test_an_order_that_meets_an_outage_waits_for_the_gateway_and_for_nobody_else(monkeypatch):
+    monkeypatch.setenv(GATEWAY_WAIT_MINUTES, "720")
+    shop = Seen()
+    shop.gateway.request = lambda *_: UNAVAILABLE
+    for order_id in ("p-1", "p-2", "p-3", "p-4", "p-5"):
+        shop.post(Order(order_id, ONE))
+    shop.wait()
+    assert (shop.view.headline, shop.view.next.code, shop.view.way.marks["charge"]) == ("outage", "outage", "now")
+    assert shop.view.express_at
+
+
+def test_a_shipped_order_keeps_its_way(monkeypatch):
+    monkeypatch.setenv(WAREHOUSE, "true")
+    shop = Seen()
+    shop.sell()
+    shop.pack()
+    assert (shop.view.timeline[-1].code, shop.view.way.marks, shop.view.stop.code) == ("packing", SOLD, "finished")
+
+
+def test_a_step_that_fails_after_express_has_confirmed_does_not_spoil_the_way():
+    shop = stopped_before("CapturarPagamento")
+    shop.order_row["falhas"] = {"M": {"ReservarEstoque": {"S": "antes"}}}
+    shop.rounds()
+    shop.wait()
+    assert "EstornarPagamento" in {line.state for line in shop.view.timeline}
+    assert (shop.view.headline, shop.view.way.marks, shop.view.way.turn) == ("paid", SOLD, "")
+
+
+def test_a_cancellation_does_not_hide_the_way_or_the_time_of_the_sale():
+    shop = Seen()
+    shop.sell()
+    sold = shop.view.ended
+    assert shop.support_cancels(ONE).name == "DONE"
+    assert (shop.view.verdict, shop.view.way.marks) == ("partly_cancelled", SOLD)
+    assert f"Vendido: {Words(PORTUGUESE).clock(sold)}" in shop.page()
+
+
+def test_an_unpaid_order_is_cancelled_only_once_it_is_a_case():
+    shop = stopped_before("CapturarPagamento")
+    with pytest.raises(CaseRefusedError, match="has a saga or a case open"):
+        shop.proposal()
+    shop.lose_every_message()
+    assert shop.support_cancels().name == "DONE"
+    view = shop.view
+    assert (view.verdict, view.next.code) == ("cancelled", "all_well")
+    assert view.way.marks == up_to("EfetivarReserva", "done"), "its resumption runs the last steps; it is not sold"
+
+
+def test_at_no_moment_of_a_sale_is_a_person_asked():
+    shop = Seen(interleaved=True)
+    shop.post(Order())
+    stations = []
+    while shop.happen():
+        if shop.row("p-1") and shop.view.express_at:
+            view = shop.view
+            assert view.next.action in {"wait", "none"}
+            assert view.stop.code in {"in", "finished"}
+            stations.append(STATIONS.get(view.stop.state, ""))
+    assert [*dict.fromkeys(stations)] == [*OUT[1:-1], ""]

@@ -1,0 +1,142 @@
+"""Authorisations fail while look-ups work: what opens the circuit breaker, what closes it, and who probes."""
+
+from dataclasses import replace
+
+import pytest
+
+from handlers.outage.circuits import FAILURES_TO_OPEN, Circuits
+from tests.inprocess.functions import BREAKER
+from tests.inprocess.promises import broken_at_rest
+from tests.inprocess.traffic import FAILS
+from tests.inprocess.world import DAY, HOUR, MINUTE, START
+from tests.world.outage.helpers import all_sold, deny, get
+
+
+def is_open(shop):
+    return Circuits(shop.dynamo, BREAKER, now=lambda: shop.now).read("simulator").is_open
+
+
+def place(shop, many, card="tok-ok", *, apart=0, then=3 * MINUTE):
+    for number in range(many):
+        shop.order_at(shop.now + number * apart, f"p-{len(shop.orders) + number}", card_token=card)
+    shop.settle(shop.now + many * apart + then)
+
+
+def test_it_takes_several_orders_to_open_it(shop):
+    place(shop, FAILURES_TO_OPEN - 1, "tok-indisponivel")
+    assert not shop.waited
+    place(shop, 1, "tok-indisponivel")
+    assert is_open(shop)
+    assert shop.count("status") == {"FALHOU_COMPENSADO": FAILURES_TO_OPEN - 1, "RECEBIDO": 1}
+
+
+def test_failures_hours_apart_do_not_add_up(shop):
+    place(shop, 6, "tok-indisponivel", apart=2 * HOUR)
+    assert not shop.waited
+
+
+@pytest.mark.parametrize("card", ["tok-ok", "tok-debito", "tok-forcar-recusa"])
+def test_the_next_order_probes_and_any_answer_of_a_bank_closes_it(shop, card):
+    place(shop, 6, "tok-indisponivel")
+    assert is_open(shop)
+    place(shop, 1, card, then=10 * MINUTE)
+    assert not is_open(shop)
+    assert "p-6" not in shop.waited
+    assert not shop.count("pendenteDesde"), "the failing cards end as they would alone"
+
+
+def test_a_token_that_reaches_no_bank_does_not_close_it(shop):
+    place(shop, 6, "tok-indisponivel")
+    place(shop, 1, "tok-inexistente")
+    assert (shop.status("p-6"), is_open(shop)) == ("FALHOU_COMPENSADO", True)
+
+
+@pytest.mark.parametrize(
+    "card", ["tok-forcar-recusa", "tok-banco-lento", "tok-timeout-cobrado", "tok-processando", "tok-500-sem-cobrar"]
+)
+def test_declines_and_slow_banks_never_count(shop, card):
+    place(shop, 10, card)
+    assert (shop.tables[BREAKER], shop.waited) == ({}, set())
+
+
+@pytest.mark.parametrize("body", [{"error": {"code": "rate_limit"}}, {}])
+def test_rate_limits_never_count(shop, body):
+    limited = replace(FAILS, status=429, body=body, seconds=0.3)
+    shop.outage(lambda path, _: limited if path.endswith("confirm") else None, START, HOUR)
+    place(shop, 6)
+    assert (shop.tables[BREAKER], shop.waited) == ({}, set())
+
+
+def test_nobody_waits_for_a_gateway_that_takes_four_seconds(shop):
+    shop.answer_seconds = 4
+    place(shop, 20, apart=1)
+    all_sold(shop)
+    assert not shop.waited
+
+
+def test_orders_take_turns_and_are_sold_without_a_new_one(shop):
+    shop.outage("authorisations 503", START, HOUR)
+    place(shop, 30, apart=0.2, then=2 * MINUTE)
+    before = shop.confirmations.total()
+    shop.settle(START + HOUR)
+    assert 20 < shop.confirmations.total() - before <= 60
+    shop.settle(START + 2 * HOUR)
+    all_sold(shop)
+
+
+def test_a_lone_waiting_order_probes_seldom_and_keeps_it_open(shop):
+    shop.outage("authorisations 503", START, 11 * HOUR)
+    place(shop, FAILURES_TO_OPEN, apart=MINUTE, then=12 * HOUR)
+    assert shop.status("p-4") == "CONFIRMADO"
+    assert max(shop.confirmations.values()) <= 20
+
+
+def test_a_payment_that_the_gateway_cancelled_is_no_decline(shop):
+    place(shop, 6, "tok-indisponivel")
+    shop.gateway.request("POST", f"/v1/payment_intents/{shop.payments('p-1')[0]['id']}/cancel")
+    shop.settle(START + HOUR)
+    told = get(shop)
+    assert (told["motivo"], told["motivoRecusa"], told["podeRefazer"]) == ("GatewayIndisponivelError", None, True)
+    assert is_open(shop)
+
+
+def test_an_open_breaker_keeps_no_order_beyond_its_time(shop):
+    shop.outage("authorisations 503", START, DAY)
+    place(shop, 6, then=12 * HOUR + 10 * MINUTE)
+    assert shop.count("motivo") == {"GatewayIndisponivelError": 6}
+    assert broken_at_rest(shop) == []
+
+
+@pytest.mark.parametrize("operation", ["get_item", "update_item"])
+def test_orders_go_on_when_its_table_fails(shop, operation):
+    shop.outage("authorisations 503", START, 2 * MINUTE)
+    place(shop, 6, then=2 * MINUTE)
+    assert is_open(shop)
+    denied = deny(shop, operation, lambda request: request["TableName"] == BREAKER)
+    place(shop, 3, then=15 * MINUTE)
+    all_sold(shop)
+    assert denied
+    assert not shop.waited & {"p-6", "p-7", "p-8"}
+
+
+def test_attempts_that_end_inside_the_gateway_open_it_and_are_no_declines(shop):
+    shop.outage("authorisations 503", START, 3 * MINUTE)
+    ask = shop.gateway.request
+    ended = {"status": "requires_payment_method", "last_payment_error": {"type": "api_error"}}
+
+    def request(method, *rest):
+        answer = ask(method, *rest)
+        return replace(answer, body={**answer.body, **ended}) if method == "GET" else answer
+
+    shop.gateway.request = request
+    place(shop, 30, apart=4, then=HOUR)
+    assert (get(shop)["motivo"], get(shop)["motivoRecusa"]) == ("RequisicaoRejeitadaError", None)
+    assert shop.count("status")["CONFIRMADO"] >= 30 - FAILURES_TO_OPEN - 2 * 3, "two probes a minute are lost"
+    assert broken_at_rest(shop) == []
+
+
+@pytest.mark.parametrize("status", [408, 424])
+def test_a_failure_behind_the_gateway_opens_it(shop, status):
+    shop.outage(lambda path, _: replace(FAILS, status=status) if path.endswith("confirm") else None, START, 5 * MINUTE)
+    place(shop, 6, then=HOUR)
+    all_sold(shop)

@@ -1,0 +1,114 @@
+"""Beyond the limit, orders stay in the queue. The limit is 8 here."""
+
+import os
+from unittest.mock import patch
+
+import pytest
+
+from handlers.customer_wait.rows import Waits
+from handlers.domain import environment
+from handlers.domain.basket import TEST_SKU_LETTERS, TEST_SKU_PREFIX
+from tests.inprocess.functions import CREATED, CREATED_DLQ, ORDERS
+from tests.inprocess.promises import broken_at_rest, reservations
+from tests.inprocess.world import DAY, HOUR, MINUTE, START, Order
+from tests.world.outage.helpers import all_sold, deny, get
+
+LIMIT = 8
+
+
+@pytest.fixture(autouse=True)
+def _small_limit(monkeypatch):
+    for module in ("outage.admission", "outage.marks", "reconciliation.round"):
+        monkeypatch.setattr(f"handlers.{module}.MOST_WAITING", LIMIT)
+
+
+def twelve_orders_meet_an_outage(shop, seconds=HOUR):
+    shop.outage("503", START, seconds)
+    for number in range(12):
+        shop.order_at(START + 10 * number, f"p-{number}")
+    shop.settle(START + 20 * MINUTE)
+
+
+def test_held_orders_reserve_nothing_are_not_sent_again_and_are_sold_afterwards(shop):
+    twelve_orders_meet_an_outage(shop)
+    assert shop.count("lista") == {"GATEWAY": LIMIT, "GATEWAY_FILA": 4}
+    assert len(reservations(shop)) == LIMIT
+    assert len(shop.sqs.bodies) == 12
+    assert "não faça o pedido de novo" in get(shop, "p-11")["mensagem"]
+    shop.settle(START + HOUR + 10 * MINUTE)
+    all_sold(shop)
+
+
+@pytest.mark.parametrize("count", ["fails", "lags"])
+def test_orders_start_when_the_count_is_of_no_use(shop, count):
+    with patch.object(shop.dynamo, "query", lambda **_: {"Items": []}):
+        deny(shop, "query", lambda _: count == "fails")
+        twelve_orders_meet_an_outage(shop)
+    assert shop.count("lista") == {"GATEWAY": 12}
+    shop.settle(START + 2 * HOUR)
+    all_sold(shop)
+
+
+def test_a_test_order_passes_the_limit(shop):
+    twelve_orders_meet_an_outage(shop)
+    shop.at(shop.now, lambda: shop.post(Order("test", {TEST_SKU_PREFIX + "a" * TEST_SKU_LETTERS: 1})))
+    shop.settle(shop.now + 5)
+    assert shop.executions_of("test")
+
+
+def test_a_held_order_is_cancelled_in_time_although_captures_keep_every_place(shop):
+    shop.outage("503", START + 0.6, DAY)
+    for number in range(LIMIT):
+        shop.order_at(START, f"capturing-{number}")
+    shop.order_at(START + MINUTE, "held")
+    with patch.dict(os.environ, {environment.GATEWAY_WAIT_MINUTES: "30"}):
+        shop.settle(START + 30 * MINUTE)
+        assert not shop.executions_of("held")
+        shop.settle(START + 35 * MINUTE)
+    assert shop.status("held") == "FALHOU_COMPENSADO"
+
+
+def test_setting_it_to_0_ends_the_waiting(shop):
+    twelve_orders_meet_an_outage(shop, DAY)
+    with patch.dict(os.environ, {environment.GATEWAY_WAIT_MINUTES: "0"}):
+        shop.settle(shop.now + 7 * MINUTE)
+    assert shop.count("status") == {"FALHOU_COMPENSADO": 12}
+    assert broken_at_rest(shop) == []
+
+
+def test_cards_of_one_broken_bank_in_every_place_do_not_stop_the_shop(shop):
+    for number in range(LIMIT):
+        shop.order_at(START, f"broken-{number}", card_token="tok-indisponivel")
+    shop.settle(START + 5 * MINUTE)
+    assert shop.count("lista") == {"GATEWAY": LIMIT}
+    for number in range(4):
+        shop.order_at(shop.now, f"good-{number}")
+    shop.settle(shop.now + 10)
+    assert shop.count("status")["CONFIRMADO"] == 1
+    shop.settle(shop.now + 10 * MINUTE)
+    assert shop.count("status") == {"CONFIRMADO": 4, "FALHOU_COMPENSADO": LIMIT}
+
+
+def test_a_round_stays_within_the_burst_of_describe_execution(shop):
+    twelve_orders_meet_an_outage(shop)
+    shop.steady(shop.now, 1, 200 * DAY)
+    shop.settle(shop.now + 130)
+    with patch.object(shop.machines, "describe_execution", wraps=shop.machines.describe_execution) as describe:
+        shop.round()
+    assert 200 < describe.call_count <= 250
+
+
+def test_a_refused_message_is_dead_lettered_once_and_kept_until_that_works(shop):
+    shop.at(START, lambda: shop.sqs.put(CREATED, "{}"))
+    with patch.object(shop.sqs, "send_message", side_effect=OSError):
+        shop.settle(START + MINUTE)
+    assert shop.sqs.queues[CREATED_DLQ].bodies() == []
+    shop.settle(START + HOUR)
+    assert shop.sqs.queues[CREATED_DLQ].bodies() == [{}]
+
+
+def test_a_held_order_whose_customer_gives_up_starts_and_ends(shop):
+    twelve_orders_meet_an_outage(shop)
+    Waits(shop.dynamo, ORDERS, now=lambda: shop.now).give_up("p-11")
+    shop.settle(shop.now + 5 * MINUTE)
+    assert get(shop, "p-11")["motivo"] == "PagamentoExpiradoError"

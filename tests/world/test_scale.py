@@ -1,0 +1,99 @@
+"""The arithmetic of limits and cost, and the tables it writes."""
+
+from __future__ import annotations
+
+import logging
+from uuid import uuid4
+
+import pytest
+from aws_lambda_powertools.logging.formatter import LambdaPowertoolsFormatter
+
+from tests.inprocess.functions import app, installed
+from tests.inprocess.world import HOUR, Order, World
+from tests.kit.tables import written
+from tests.tools.scale.__main__ import EVENTS, PAGE, VOLUMES, dollars, mixed, tables
+from tests.tools.scale.capacity import advice
+from tests.tools.scale.events import events_bill
+from tests.tools.scale.limits import limits
+from tests.tools.scale.money import OWN_LOG_KB, READ_UNIT, bill
+from tests.tools.scale.usage import Usage, size_of, usage_of
+
+
+@pytest.fixture(scope="module")
+def usage() -> Usage:
+    return usage_of(Order(units={"sku-abc": 2}))
+
+
+def test_an_order_that_goes_well_uses_this_much(usage: Usage) -> None:
+    """Each of these is on the bill of every order: a change that makes orders dearer must show here."""
+    assert usage == Usage(transitions=7, invocations=7, calls=16, gateway_calls=3, writes=20, reads=6)
+
+
+def formatter(name):
+    """Powertools': in process, Chalice's logger has the same name as the API's, and a handler of its own."""
+    formatters = (handler.formatter for handler in logging.getLogger(name).handlers)
+    return next(one for one in formatters if isinstance(one, LambdaPowertoolsFormatter))
+
+
+def test_the_bill_has_what_the_functions_log(monkeypatch, caplog) -> None:
+    """With ids and names as long as on Lambda."""
+    lines = []
+    monkeypatch.setattr("handlers.domain.metrics._print", lines.append)
+    monkeypatch.setattr("tests.inprocess.functions._Context.aws_request_id", str(uuid4()))
+    monkeypatch.setenv("POWERTOOLS_SERVICE_NAME", "cobrar-pagamento")
+    monkeypatch.setenv("_X_AMZN_TRACE_ID", f"Root=1-{'a' * 8}-{'a' * 24}")
+    app()
+    with installed(quiet=False) as here:
+        world = here.world = World()
+        world.post(Order(str(uuid4()), units={"sku-abc": 2}))
+        world.settle(world.now + HOUR)
+    lines += [formatter(record.name).format(record) for record in caplog.records]
+    assert len(lines) == 11, "one for POST, each step and each request to the gateway, and two of the starter"
+    assert sum(len(line) + 1 for line in lines) / 1000 == pytest.approx(OWN_LOG_KB, abs=0.1)
+
+
+def test_the_page_has_the_tables_that_the_code_makes() -> None:
+    page = PAGE.read_text(encoding="utf-8")
+    assert all(f"<!-- {name} -->" in page for name in tables())
+    assert written(page, tables()) == page, "run: make scale"
+
+
+def test_more_orders_need_more_of_everything_and_never_less_than_the_defaults(usage: Usage) -> None:
+    today, growth, most = (advice(volume, usage) for volume in VOLUMES)
+    assert (today.orders_per_second, today.requests_per_second, today.lambdas) == (20, 200, 1_000)
+    assert today.sku_share >= growth.sku_share >= most.sku_share
+    assert most.orders_per_second > most.peak
+    assert most.gateway > most.gateway_endpoint > most.orders_per_second
+
+
+def test_what_is_advised_is_below_each_limit_of_aws(usage: Usage) -> None:
+    most = advice(VOLUMES[-1], usage)
+    by_name = {limit.name: limit.orders for limit in limits(usage)}
+    assert most.orders_per_second < min(by_name["StartExecution"], by_name["state transitions"])
+
+
+def test_an_item_weighs_its_names_and_values() -> None:
+    assert size_of({"sku": {"S": "café"}, "n": {"N": "12"}, "b": {"BOOL": True}}) == 3 + 5 + 1 + 2 + 1 + 1
+    assert size_of({"m": {"M": {"a": {"N": "1"}}}, "l": {"L": [{"S": "ab"}]}}) == (1 + 3 + 1 + 2 + 1) + (1 + 3 + 2 + 1)
+
+
+def test_most_of_the_bill_is_step_functions(usage: Usage) -> None:
+    lines = bill(usage)
+    assert lines["Step Functions"] > 0.8 * sum(lines.values())
+
+
+def test_events_add_at_most_twelve_dollars_to_a_million_orders():
+    """EfetivarReserva's read, which decides the release, is on the order's own bill."""
+    assert 3 < events_bill() + READ_UNIT <= 12
+
+
+def test_in_the_lane_a_good_order_takes_no_transition_and_a_declined_one_six():
+    good, declined = (usage_of(Order(card_token=card), express=True) for card in ("tok-ok", "tok-forcar-recusa"))
+    assert (good.transitions, declined.transitions) == (0, 6)
+
+
+def test_the_lane_costs_at_most_50_dollars_for_a_million_orders():
+    sold = dollars(express=True)
+    assert sum(sold.values()) <= 50
+    assert sum(sold.values()) - sold[EVENTS] <= 35
+    assert mixed(0.1, express=True) <= 65
