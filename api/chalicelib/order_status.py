@@ -13,7 +13,7 @@ from handlers.domain.errors import (
 from handlers.domain.gateway import AMOUNT_TOO_LARGE, AMOUNT_TOO_SMALL, Method, RefundState, Refusal, Rejection
 from handlers.domain.ledger import ChargeState, returned_cents
 from handlers.domain.shipment import ShipmentState
-from handlers.domain.status import ENDED_WITHOUT_A_SALE, CustomerStage, Status, customer_stage
+from handlers.domain.status import ENDED_WITHOUT_A_SALE, CustomerStage, Status
 from handlers.domain.waiting import Wait
 
 if TYPE_CHECKING:
@@ -98,7 +98,7 @@ def order_view(summary: OrderSummary, link: str) -> dict[str, object]:
     refused = {"itensRecusados": list(summary.refused_lines)} if summary.refused_lines else {}
     return {
         **receipt(summary.order_id, summary.status, link),
-        "etapa": _stage(summary),
+        "etapa": summary.state.stage,
         "pago": summary.paid,
         "pagoCentavos": summary.charge.taken_cents if summary.charge is not None else 0,
         **_after_the_sale(summary),
@@ -106,7 +106,7 @@ def order_view(summary: OrderSummary, link: str) -> dict[str, object]:
         "motivo": summary.reason,
         "motivoRecusa": summary.charge.refusal if summary.charge is not None else None,
         **refused,
-        **({"acao": summary.action} if _stage(summary) is CustomerStage.AWAITING_PAYMENT else {}),
+        **({"acao": summary.action} if summary.state.stage is CustomerStage.AWAITING_PAYMENT else {}),
         **({"entrega": summary.shipment.as_json()} if summary.shipment is not None else {}),
         "criadoEm": summary.created_at,
         "atualizadoEm": summary.updated_at,
@@ -123,18 +123,21 @@ def message(summary: OrderSummary) -> str:
         return "Pedido encerrado pela nossa equipe de atendimento."
     if summary.status is Status.CONFIRMADO and (summary.sale is not None or returned_cents(summary.refunds)):
         return f"{_cancelled(summary.sale)} {_refund(summary)}".strip()
-    stage = _stage(summary)
+    state = summary.state
+    stage = state.stage
     if stage is CustomerStage.UNDOING and summary.charge is not None and summary.charge.refusal is not None:
         return _REFUSING
     if (
         stage is CustomerStage.CONFIRMADO
-        and summary.wait is Wait.PERSON
+        and state.waits_for is Wait.PERSON
         and summary.charge
         and summary.charge.unpaid_cents
     ):
         return _UNPAID
-    if stage in (CustomerStage.RECEBIDO, CustomerStage.CHARGING) and (summary.gave_up or summary.wait is Wait.GATEWAY):
-        return _GIVING_UP if summary.gave_up else _WAITS_FOR_GATEWAY
+    if stage in (CustomerStage.RECEBIDO, CustomerStage.CHARGING) and (
+        summary.state.gave_up or summary.state.waits_for is Wait.GATEWAY
+    ):
+        return _GIVING_UP if state.gave_up else _WAITS_FOR_GATEWAY
     if summary.shipment is not None and summary.shipment.state in _BY_SHIPMENT:
         return _BY_SHIPMENT[summary.shipment.state]
     return _TO_DO[summary.method] if stage is CustomerStage.AWAITING_PAYMENT else _BY_STAGE[stage]
@@ -171,20 +174,11 @@ def _refund(summary: OrderSummary) -> str:
     return f"Valor devolvido: {_reais(done)}." if done else ""
 
 
-def _stage(summary: OrderSummary) -> CustomerStage:
-    if summary.sale is not None and not summary.sale.remaining:
-        return CustomerStage.CANCELLED
-    waits = summary.wait is Wait.CUSTOMER and not summary.gave_up
-    return customer_stage(
-        summary.status, summary.charge.state if summary.charge is not None else None, awaits_customer=waits
-    )
-
-
 def _unpaid(summary: OrderSummary) -> str | None:
     """The ends that only an order has whose customer had a say."""
     charge = summary.charge
     if summary.reason == PagamentoExpiradoError.__name__:
-        why = " a seu pedido" if summary.gave_up else ": o pagamento não foi feito dentro do prazo"
+        why = " a seu pedido" if summary.state.gave_up else ": o pagamento não foi feito dentro do prazo"
         return f"Pedido cancelado{why}. Nada foi cobrado."
     if charge is None or charge.rejection is not None:
         return None

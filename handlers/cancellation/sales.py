@@ -5,9 +5,11 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING, Any
 
-from handlers.domain.cases import LEAVE_LIST, SaleCause
+from handlers.domain import row
+from handlers.domain.cases import SaleCause
 from handlers.domain.clock import Clock, iso
-from handlers.domain.outbox import APPEND, EventType, appending, entry
+from handlers.domain.expressions import Attribute, Change, Stored
+from handlers.domain.outbox import EventType, entry
 from handlers.domain.sale import SALE_ATTRIBUTES, Cancellation, ReturnRequest, Sale, sale_from
 from handlers.domain.shipment import ShipmentState
 from handlers.domain.status import Status
@@ -23,7 +25,6 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from mypy_boto3_dynamodb import DynamoDBClient
-    from mypy_boto3_dynamodb.type_defs import AttributeValueTypeDef
 
 
 class Sales:
@@ -40,101 +41,77 @@ class Sales:
 
     def accept(self, sale: Sale, cancellation: Cancellation) -> bool:
         """The pivot. SEPARANDO changes ``entrega`` too, so one of the two comes first and the other sees it."""
-        now = s(cancellation.accepted_at)
-        changes = {
-            "cancelamentos": _extended(sale, "cancelamentos", cancellation.as_item()),
-            "cancelando": n(cancellation.number),
-            "verificarEm": now,
-        }
+        now = cancellation.accepted_at
+        changes = [
+            _extend(sale, row.CANCELLATIONS, cancellation.as_item()),
+            row.CANCELLING.set(cancellation.number),
+            row.CHECK_AT.set(now),
+            self._event(EventType.CANCELLATION_ACCEPTED, cancelamento=cancellation.as_json()),
+        ]
         undispatched = sale.shipment_state in {ShipmentState.RELEASED, ShipmentState.PACKING}
         if undispatched and tuple(cancellation.lines) == sale.remaining:
-            changes["entrega.estado"] = s(ShipmentState.CANCELLED)
+            changes.append((row.SHIPMENT / "estado").set(ShipmentState.CANCELLED))
         if sale.charge is not None and sale.charge.unpaid_cents:
             # The order saga then ends without capturing, and without calling the order paid.
-            changes |= {"cobranca.dispensadaEm": now, "cobranca.canceladaEm": now}
-        return self._write(
-            sale,
-            changes,
-            unchanged=("cancelamentos", "cancelando", "entrega", "cobranca", "esperaDesde"),
-            event=self._event(EventType.CANCELLATION_ACCEPTED, cancelamento=cancellation.as_json()),
-            remove=LEAVE_LIST if sale.cause is SaleCause.REVERSED else "",
-        )
+            changes += (row.CHARGE / "dispensadaEm").set(now), (row.CHARGE / "canceladaEm").set(now)
+        if sale.cause is SaleCause.REVERSED:
+            changes += row.LEAVE_LIST
+        unchanged = row.CANCELLATIONS, row.CANCELLING, row.SHIPMENT, row.CHARGE, row.ASKED_AT
+        return self._write(sale, *changes, unchanged=unchanged)
 
     def request_return(self, sale: Sale, request: ReturnRequest) -> bool:
         """Tell the warehouse that goods are to come back."""
-        return self._write(
-            sale,
-            {"devolucoes": _extended(sale, "devolucoes", request.as_item())},
-            unchanged=("devolucoes", "cancelamentos"),
-            event=self._event(EventType.RETURN_REQUESTED, devolucao=request.as_json()),
-        )
+        event = self._event(EventType.RETURN_REQUESTED, devolucao=request.as_json())
+        added = _extend(sale, row.RETURNS, request.as_item())
+        return self._write(sale, added, event, unchanged=(row.RETURNS, row.CANCELLATIONS))
 
     def conclude(self, sale: Sale) -> bool:
         """End the last cancellation and its case. One that ran again, for a refund that failed, is announced once."""
         last, now = sale.cancellations[-1], iso(self._now())
-        *before, stored = submaps(sale.item, "cancelamentos")
-        by_hand = last.by_hand_cents + (sale.owed_cents if sale.by_hand("estornoManual") else 0)
+        *before, stored = submaps(sale.item, row.CANCELLATIONS)
+        by_hand = last.by_hand_cents + (sale.owed_cents if sale.by_hand(row.REFUND_BY_HAND) else 0)
         ended = {**stored, "concluidoEm": s(last.concluded_at or now), "manualCentavos": n(by_hand)}
         return self._write(
             sale,
-            {"cancelamentos": {"L": [{"M": one} for one in (*before, ended)]}, "verificarEm": s(now)},
-            unchanged=("cancelamentos", "cancelando", "esperaDesde"),
-            event=None if last.concluded_at else self._event(EventType.CANCELLATION_DONE, cancelamento=last.as_json()),
-            remove=f"{LEAVE_LIST}, #cancelando, #estornoManual",
+            row.CANCELLATIONS.set(Stored({"L": [{"M": one} for one in (*before, ended)]})),
+            row.CHECK_AT.set(now),
+            *([] if last.concluded_at else [self._event(EventType.CANCELLATION_DONE, cancelamento=last.as_json())]),
+            *(*row.LEAVE_LIST, row.CANCELLING.remove(), row.REFUND_BY_HAND.remove()),
+            unchanged=(row.CANCELLATIONS, row.CANCELLING, row.ASKED_AT),
         )
 
     def reopen(self, sale: Sale, answer: Mapping[str, Any], *, by_hand: str = "") -> bool:
         """Record a decision about a case for which no execution waits. ``by_hand`` is as for `Sale.by_hand`."""
         number = len(sale.cancellations)
-        changes = {**self._decided(answer), "cancelando": n(number), "verificarEm": s(iso(self._now()))}
-        return self._write(sale, changes | ({by_hand: s(str(number))} if by_hand else {}), unchanged=("esperaDesde",))
+        changes = *self._decided(answer), row.CANCELLING.set(number), row.CHECK_AT.set(iso(self._now()))
+        return self._write(sale, *changes, *([Attribute(by_hand).set(str(number))] if by_hand else []))
 
     def ship_anyway(self, sale: Sale, answer: Mapping[str, Any]) -> bool:
         """Close the case of a reversed payment. The warehouse was told not to pack, so it hears of the order again."""
-        return self._write(
-            sale,
-            {**self._decided(answer), "entrega.mantidaEm": s(iso(self._now()))},
-            unchanged=("esperaDesde",),
-            event=self._event(EventType.SHIPMENT_RESUMED),
-            remove=LEAVE_LIST,
-        )
+        kept, event = (row.SHIPMENT / "mantidaEm").set(iso(self._now())), self._event(EventType.SHIPMENT_RESUMED)
+        return self._write(sale, *self._decided(answer), kept, event, *row.LEAVE_LIST)
 
     def leave_list(self, sale: Sale) -> bool:
         """Take an order whose case was answered off the list."""
-        return self._write(sale, {}, unchanged=("esperaDesde",), remove=LEAVE_LIST)
+        return self._write(sale, *row.LEAVE_LIST)
 
-    def _decided(self, answer: Mapping[str, Any]) -> Item:
-        return {
-            "responsavel": s(answer["responsavel"]),
-            "justificativa": s(answer["justificativa"]),
-            "resolucao": s(json.dumps(answer, ensure_ascii=False)),
-            "decididoEm": s(iso(self._now())),
-        }
+    def _decided(self, answer: Mapping[str, Any]) -> tuple[Change, ...]:
+        return (
+            row.DECIDED_BY.set(answer["responsavel"]),
+            row.DECIDED_WHY.set(answer["justificativa"]),
+            row.DECISION.set(json.dumps(answer, ensure_ascii=False)),
+            row.DECIDED_AT.set(iso(self._now())),
+        )
 
-    def _event(self, kind: EventType, **fields: object) -> AttributeValueTypeDef:
-        return entry(kind, Status.CONFIRMADO, iso(self._now()), **fields)
+    def _event(self, kind: EventType, **fields: object) -> Change:
+        return row.EVENTS.append(entry(kind, Status.CONFIRMADO, iso(self._now()), **fields))
 
-    def _write(
-        self,
-        sale: Sale,
-        changes: Item,
-        *,
-        unchanged: Sequence[str],
-        event: AttributeValueTypeDef | None = None,
-        remove: str = "",
-    ) -> bool:
-        changes = {**changes, "atualizadoEm": s(iso(self._now()))}
-        sets = [f"#{path.replace('.', '.#')} = :v{index}" for index, path in enumerate(changes)]
-        values = {f":v{index}": value for index, value in enumerate(changes.values())}
-        if event is not None:
-            sets.append(APPEND)
-            values |= appending(event)
-        names = ("status", *unchanged)
-        same = (f"#{name} = :{name}" if name in sale.item else f"attribute_not_exists(#{name})" for name in names)
-        values |= {f":{name}": sale.item[name] for name in names if name in sale.item}
-        update = f"SET {', '.join(sets)} {remove}".strip()
-        return self._table.update(sale.order_id, update=update, condition=" AND ".join(same), values=values)
+    def _write(self, sale: Sale, *changes: Change, unchanged: Sequence[Attribute] = (row.ASKED_AT,)) -> bool:
+        when = row.STATUS.as_in(sale.item)
+        for attribute in unchanged:
+            when &= attribute.as_in(sale.item)
+        return self._table.write(sale.order_id, *changes, row.UPDATED_AT.set(iso(self._now())), when=when)
 
 
-def _extended(sale: Sale, name: str, new: Item) -> AttributeValueTypeDef:
-    return {"L": [*sale.item.get(name, {}).get("L", ()), {"M": new}]}
+def _extend(sale: Sale, attribute: Attribute, new: Item) -> Change:
+    return attribute.set(Stored({"L": [*sale.item.get(attribute, {}).get("L", ()), {"M": new}]}))

@@ -8,24 +8,27 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final
 
+from handlers.domain import row
 from handlers.domain.clock import from_iso, iso
 from handlers.domain.gateway import Method
-from handlers.domain.outbox import APPEND, EventType, appending, entry
+from handlers.domain.outbox import EventType, entry
 from handlers.domain.status import Status
-from handlers.domain.table import Table, integer, n, optional_text, s, submap, text
+from handlers.domain.table import Table, integer, optional_text, submap, text
 from handlers.domain.waiting import CUSTOMER_LIST
 
 if TYPE_CHECKING:
     from mypy_boto3_dynamodb import DynamoDBClient
 
     from handlers.domain.clock import Clock
+    from handlers.domain.expressions import Value
     from handlers.domain.gateway import CustomerAction
-    from handlers.domain.table import Item
 
 HINT_SECONDS: Final = 12
 """How long whoever wrote a hint tries to deliver it. Further hints meanwhile need nothing of their own."""
-_WAITS: Final = "attribute_exists(#espera)"
-_WANTED: Final = "attribute_not_exists(#desistiuEm)"
+_OPEN: Final = row.STATUS.equals(Status.RECEBIDO)
+_WANTED: Final = _OPEN & row.GAVE_UP_AT.absent
+_HINT: Final = row.LOOKS / "dica"
+_NEXT_KEY: Final = (row.CHARGE / "chave").add(1)
 
 
 @dataclass(frozen=True)
@@ -49,34 +52,28 @@ class Waits:
     def begin(self, order_id: str, method: Method, action: CustomerAction, pay_by: float) -> bool:
         """Show the action, set the deadline and announce it, once. The next confirmation needs the next key."""
         now = iso(self._now())
-        event = entry(EventType.AWAITING_PAYMENT, Status.RECEBIDO, now, meio=method, expiraEm=iso(pay_by))
-        return self._update(
+        return self._table.write(
             order_id,
-            "SET #acao = :acao, #pagarAte = :ate, #espera = :espera, #lista = :lista, #atualizadoEm = :agora, "
-            f"#cobranca.#chave = #cobranca.#chave + :um, {APPEND}",
-            f"attribute_not_exists(#espera) AND {_WANTED}",
-            {
-                ":acao": {"M": _as_shown(method, action, pay_by)},
-                ":ate": s(iso(pay_by)),
-                ":espera": {"M": {"desde": s(now), "consulta": s(now), "dicas": n(0)}},
-                ":lista": s(CUSTOMER_LIST),
-                ":agora": s(now),
-                ":um": n(1),
-                **appending(event),
-            },
+            row.ACTION.set(_as_shown(method, action, pay_by)),
+            row.PAY_BY.set(iso(pay_by)),
+            row.LOOKS.set({"desde": now, "consulta": now, "dicas": 0}),
+            row.LIST.set(CUSTOMER_LIST),
+            row.UPDATED_AT.set(now),
+            _NEXT_KEY,
+            row.EVENTS.append(
+                entry(EventType.AWAITING_PAYMENT, Status.RECEBIDO, now, meio=method, expiraEm=iso(pay_by))
+            ),
+            when=_WANTED & row.LOOKS.absent,
         )
 
     def challenge_again(self, order_id: str, action: CustomerAction, pay_by: float) -> bool:
         """The bank asks a second time. The deadline stays."""
-        update = "SET #acao = :acao, #cobranca.#chave = #cobranca.#chave + :um"
-        values: Item = {":acao": {"M": _as_shown(Method.CARD, action, pay_by)}, ":um": n(1)}
-        return self._update(order_id, update, _WAITS, values)
+        shown = row.ACTION.set(_as_shown(Method.CARD, action, pay_by))
+        return self._table.write(order_id, shown, _NEXT_KEY, when=_OPEN & row.LOOKS.exists)
 
     def end(self, order_id: str) -> bool:
         """The customer has nothing more to do."""
-        return self._table.update(
-            order_id, update="REMOVE #acao, #lista", condition="#lista = :lista", values={":lista": s(CUSTOMER_LIST)}
-        )
+        return self._table.write(order_id, row.ACTION.remove(), row.LIST.remove(), when=row.LIST.equals(CUSTOMER_LIST))
 
     def read(self, order_id: str, *, with_token: bool = False) -> Looks | None:
         """None unless the order has begun to wait and is still RECEBIDO."""
@@ -89,45 +86,28 @@ class Waits:
 
     def begin_look(self, order_id: str, hints: int) -> bool:
         """Written before the look-up, so that a hint which comes during it gets another."""
-        return self._update(
-            order_id,
-            "SET #espera.#consulta = :agora, #espera.#dicas = :dicas REMOVE #espera.#dica, #tokenDaEspera",
-            _WANTED,
-            {":agora": s(iso(self._now())), ":dicas": n(hints)},
-        )
+        looked = (row.LOOKS / "consulta").set(iso(self._now())), (row.LOOKS / "dicas").set(hints)
+        return self._table.write(order_id, *looked, _HINT.remove(), row.WAIT_TOKEN.remove(), when=_WANTED)
 
     def look_again(self, order_id: str) -> bool:
         """Have the next tick look, as after a hint that nobody delivers."""
-        update = "SET #espera.#dica = if_not_exists(#espera.#dica, :antiga)"
-        return self._update(order_id, update, _WAITS, {":antiga": s(iso(0))})
+        return self._table.write(order_id, _HINT.set_once(iso(0)), when=_OPEN & row.LOOKS.exists)
 
     def hint(self, order_id: str) -> bool:
         """Ask for a look-up. False if the order never waited, or somebody is delivering a hint already."""
         now = self._now()
         # Whatever the status: a condition on it would need the permission to write it.
-        return self._table.update(
-            order_id,
-            update="SET #espera.#dica = :agora",
-            condition=f"{_WAITS} AND (attribute_not_exists(#espera.#dica) OR #espera.#dica < :antiga)",
-            values={":agora": s(iso(now)), ":antiga": s(iso(now - HINT_SECONDS))},
-        )
+        when = row.LOOKS.exists & (_HINT.absent | _HINT.below(iso(now - HINT_SECONDS)))
+        return self._table.write(order_id, _HINT.set(iso(now)), when=when)
 
     def give_up(self, order_id: str) -> bool:
         """From now on no charge begins, and the next attempt cancels one that has."""
-        return self._update(order_id, "SET #desistiuEm = :agora", _WANTED, {":agora": s(iso(self._now()))})
-
-    def _update(self, order_id: str, update: str, condition: str, values: Item) -> bool:
-        return self._table.update(
-            order_id,
-            update=update,
-            condition=f"#status = :recebido AND {condition}",
-            values={":recebido": s(Status.RECEBIDO), **values},
-        )
+        return self._table.write(order_id, row.GAVE_UP_AT.set(iso(self._now())), when=_WANTED)
 
 
-def _as_shown(method: Method, action: CustomerAction, pay_by: float) -> Item:
+def _as_shown(method: Method, action: CustomerAction, pay_by: float) -> Value:
     """As GET has it."""
     fields = {"tipo": "autenticar", "url": action.url}
     if method is Method.PIX:
         fields = {"tipo": "pix", "copiaECola": action.pix_code, "qrCodeUrl": action.url}
-    return {name: s(value) for name, value in {**fields, "expiraEm": iso(pay_by)}.items()}
+    return {**fields, "expiraEm": iso(pay_by)}

@@ -10,14 +10,15 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Final
 
 from handlers.deciding.decisions import Choice, Progress
-from handlers.domain.cases import CASE_MARKS, LEAVE_LIST, CaseList
+from handlers.domain.cases import CASE_MARKS, CaseList
 from handlers.domain.clock import iso
 from handlers.domain.executions import number_of
 from handlers.domain.json_text import json_object
 from handlers.domain.orders import POSTED_ATTRIBUTES, canonical_input, order_from
 from handlers.domain.paid import RELEASE_ATTRIBUTES, release_of
+from handlers.domain.row import ASKED_AT, LEAVE_LIST, LIST, PAID_AT, SETTLEMENT
 from handlers.domain.status import Status
-from handlers.domain.table import optional_text, s, text
+from handlers.domain.table import optional_text, text
 
 if TYPE_CHECKING:
     from handlers.deciding.decisions import Decision, Entry
@@ -80,9 +81,7 @@ class Delivery:
         asked = optional_text(row, "esperaDesde")
         if asked == entry.seen:
             # Here and not in the saga: without this condition a late write could hide the order's next case.
-            self.orders.update(
-                entry.order_id, update=LEAVE_LIST, condition="#esperaDesde = :seen", values={":seen": s(entry.seen)}
-            )
+            self.orders.write(entry.order_id, *LEAVE_LIST, when=ASKED_AT.equals(entry.seen))
         return Progress.UNDER_WAY if asked in {None, entry.seen} else Progress.FAILED
 
     def _settle(self, decision: Decision, order_id: str, seen: str) -> Progress:
@@ -95,14 +94,10 @@ class Delivery:
             sold = decision.answer.sold or text(row, "status") == Status.CONFIRMADO
             (self.reservations.settle if sold else self.stock.release)(order_id)
         now = iso(self.now())
-        assignments, condition = "#acerto = :note", "#lista = :open"
-        values = {":note": s(_json({**decision.body(), "em": now})), ":open": s(CaseList.LEFT_OPEN)}
-        if (release := release_of(row, now)) is not None:
-            assignments += f", {release.assignments}"
-            condition += f" AND {release.condition}"
-            values |= release.values
-        written = self.orders.update(
-            order_id, update=f"SET {assignments} REMOVE #lista", condition=condition, values=values
+        note, release = SETTLEMENT.set(_json({**decision.body(), "em": now})), release_of(row, now)
+        when = LIST.equals(CaseList.LEFT_OPEN)
+        written = self.orders.write(
+            order_id, note, *release, LIST.remove(), when=when & PAID_AT.absent if release else when
         )
         return Progress.DONE if written else Progress.QUEUED
 

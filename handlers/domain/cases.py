@@ -9,7 +9,6 @@ CASES_INDEX: Final = "casos"
 """Sparse index of ``cesta-pedidos``: hash key ``lista``, sort key ``criadoEm``."""
 CASE_MARKS: Final = ("esperaDesde", "tokenDoCaso")
 """In the row while it waits for a person: when they were last asked, and the task token if an execution waits."""
-LEAVE_LIST: Final = f"REMOVE #lista, {', '.join(f'#{name}' for name in CASE_MARKS)}"
 
 
 class CaseList(StrEnum):

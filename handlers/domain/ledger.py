@@ -15,16 +15,15 @@ from typing import TYPE_CHECKING, Final
 from handlers.domain.aliases import add_aliases
 from handlers.domain.clock import from_iso, iso
 from handlers.domain.gateway import Method, PaymentRef, PaymentState, Refund, RefundState, Refusal, Rejection
+from handlers.domain.row import CANCELLING, CARD_TOKEN, CHARGE, GAVE_UP_AT, REFUNDS, STATUS, UPDATED_AT
 from handlers.domain.status import Status
-from handlers.domain.table import Table, integer, member, n, optional_integer, optional_text, s, submap, text
+from handlers.domain.table import Table, integer, member, optional_integer, optional_text, submap, text
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from mypy_boto3_dynamodb import DynamoDBClient
-    from mypy_boto3_dynamodb.type_defs import AttributeValueTypeDef
 
     from handlers.domain.clock import Clock
+    from handlers.domain.expressions import Change, Value
     from handlers.domain.gateway import Payment
     from handlers.domain.table import Item
 
@@ -38,7 +37,10 @@ PAYMENT_ATTRIBUTES: Final = ("status", "cobranca", "estornos")
 """What `PaymentLedger.read` reads."""
 
 
-_WANTED: Final = "#status = :recebido AND attribute_not_exists(#desistiuEm)"
+_STATE: Final = CHARGE / "estado"
+_TAKEN: Final = CHARGE / "capturadoCentavos"
+_KEY: Final = CHARGE / "chave"
+_WANTED: Final = STATUS.equals(Status.RECEBIDO) & GAVE_UP_AT.absent
 """The card is tried only while the customer has not given up."""
 
 
@@ -152,7 +154,7 @@ class PaymentLedger:
         False if the order left RECEBIDO, has a payment, or got another card token meanwhile. From here on the token
         stays, so all attempts try the same card.
         """
-        fields: dict[str, str | int | None] = {
+        stored = {
             "estado": charge.state,
             "gateway": charge.gateway,
             "pagamentoId": charge.payment_id,
@@ -162,45 +164,20 @@ class PaymentLedger:
             "ultimaTentativa": charge.last_attempt,
             "chave": charge.key,
             "recusa": charge.refusal,
+            "rejeicao": charge.rejection and _as_stored(charge.rejection),
         }
-        stored = _attributes(fields)
-        if charge.rejection is not None:
-            stored["rejeicao"] = _rejection_attribute(charge.rejection)
-        return self._table.update(
-            order_id,
-            update="SET #cobranca = :cobranca, #estornos = :nenhum, #atualizadoEm = :agora",
-            condition=f"{_WANTED} AND attribute_not_exists(#cobranca) AND #cartaoToken = :cartaoToken",
-            values={
-                ":cobranca": {"M": stored},
-                ":nenhum": {"M": {}},
-                ":recebido": s(Status.RECEBIDO),
-                ":cartaoToken": s(card_token),
-                ":agora": self._iso(),
-            },
-        )
+        when = _WANTED & CHARGE.absent & CARD_TOKEN.equals(card_token)
+        return self._table.write(order_id, CHARGE.set(stored), REFUNDS.set({}), self._touch(), when=when)
 
     def repeat_charge(self, order_id: str) -> bool:
         """Record another attempt, before it is made. False if the order left RECEBIDO or the outcome is known."""
-        return self._table.update(
-            order_id,
-            update="SET #cobranca.#ultimaTentativa = :agora",
-            condition=f"{_WANTED} AND #cobranca.#estado = :iniciada",
-            values={
-                # Up, so that we never stop waiting for a late charge a fraction of a second too early.
-                ":agora": n(math.ceil(self._now())),
-                ":recebido": s(Status.RECEBIDO),
-                ":iniciada": s(ChargeState.INICIADA),
-            },
-        )
+        # Up, so that we never stop waiting for a late charge a fraction of a second too early.
+        tried = (CHARGE / "ultimaTentativa").set(math.ceil(self._now()))
+        return self._table.write(order_id, tried, when=_WANTED & _STATE.equals(ChargeState.INICIADA))
 
     def next_key(self, order_id: str, key: int) -> bool:
         """Count the idempotency keys on: the gateway saved an answer under this one. False if somebody did already."""
-        return self._table.update(
-            order_id,
-            update="SET #cobranca.#chave = :nova",
-            condition="#cobranca.#chave = :chave",
-            values={":chave": n(key), ":nova": n(key + 1)},
-        )
+        return self._table.write(order_id, _KEY.set(key + 1), when=_KEY.equals(key))
 
     def approve_charge(self, order_id: str, payment: Payment) -> bool:
         """Record that the money is held or taken. False if there is no payment, or it was cancelled.
@@ -210,51 +187,27 @@ class PaymentLedger:
         """
         if payment.state is PaymentState.CANCELLED:
             return self._mark_expired(order_id)
-        sets = ["#estado = :aprovada", "#capturadoCentavos = :capturado", "#contestadoCentavos = :contestado"]
-        values: dict[str, str | int | None] = {
-            ":aprovada": ChargeState.APROVADA,
-            ":capturado": payment.taken_cents,
-            ":contestado": payment.disputed_cents,
-        }
-        if payment.capture_by is not None:
-            sets.append("#capturarAte = :ate")
-            values[":ate"] = payment.capture_by
-        return self._table.update(
+        return self._table.write(
             order_id,
-            update=f"SET {', '.join(f'#cobranca.{change}' for change in sets)}, #atualizadoEm = :agora",
+            _STATE.set(ChargeState.APROVADA),
+            _TAKEN.set(payment.taken_cents),
+            (CHARGE / "contestadoCentavos").set(payment.disputed_cents),
+            *([] if payment.capture_by is None else [(CHARGE / "capturarAte").set(payment.capture_by)]),
+            self._touch(),
+            when=_STATE.among(ChargeState.INICIADA, ChargeState.RECUSADA, ChargeState.APROVADA)
             # A late answer about the hold must not undo what a capture wrote.
-            condition=(
-                "#cobranca.#estado IN (:iniciada, :recusada, :aprovada) AND #cobranca.#capturadoCentavos <= :capturado"
-            ),
-            values={
-                **_attributes(values),
-                ":iniciada": s(ChargeState.INICIADA),
-                ":recusada": s(ChargeState.RECUSADA),
-                ":agora": self._iso(),
-            },
+            & _TAKEN.at_most(payment.taken_cents),
         )
 
     def refuse_charge(self, order_id: str, refusal: Refusal) -> bool:
         """Record that the card was refused, and why. False if there is no payment, or money was held."""
-        return self._table.update(
-            order_id,
-            update="SET #cobranca.#estado = :recusada, #cobranca.#recusa = :recusa, #atualizadoEm = :agora",
-            condition="#cobranca.#estado IN (:iniciada, :recusada)",
-            values={
-                ":iniciada": s(ChargeState.INICIADA),
-                ":recusada": s(ChargeState.RECUSADA),
-                ":recusa": s(refusal),
-                ":agora": self._iso(),
-            },
-        )
+        changes = _STATE.set(ChargeState.RECUSADA), (CHARGE / "recusa").set(refusal), self._touch()
+        return self._table.write(order_id, *changes, when=_STATE.among(ChargeState.INICIADA, ChargeState.RECUSADA))
 
     def record_rejection(self, order_id: str, payment: Payment) -> bool:
         """Record why a payment is about to be voided. False if nothing was rejected, or its outcome is known."""
-        return payment.rejection is not None and self._table.update(
-            order_id,
-            update="SET #cobranca.#rejeicao = :rejeicao",
-            condition="#cobranca.#estado = :iniciada",
-            values={":iniciada": s(ChargeState.INICIADA), ":rejeicao": _rejection_attribute(payment.rejection)},
+        return payment.rejection is not None and self._table.write(
+            order_id, (CHARGE / "rejeicao").set(_as_stored(payment.rejection)), when=_STATE.equals(ChargeState.INICIADA)
         )
 
     def cancel_charge(self, order_id: str, *, unless_confirmed: bool = False) -> bool:
@@ -262,40 +215,19 @@ class PaymentLedger:
 
         Before a refusal, say ``unless_confirmed``: the stock is released next, and another run may be confirming.
         """
-        return self._table.update(
-            order_id,
-            update="SET #cobranca.#estado = :cancelada, #atualizadoEm = :agora",
-            condition=(
-                "#cobranca.#estado IN (:iniciada, :aprovada, :cancelada) AND #cobranca.#capturadoCentavos = :zero"
-                + (" AND NOT #status = :confirmado" if unless_confirmed else "")
-            ),
-            values={
-                **({":confirmado": s(Status.CONFIRMADO)} if unless_confirmed else {}),
-                ":iniciada": s(ChargeState.INICIADA),
-                ":aprovada": s(ChargeState.APROVADA),
-                ":cancelada": s(ChargeState.CANCELADA),
-                ":zero": n(0),
-                ":agora": self._iso(),
-            },
-        )
+        when = _STATE.among(ChargeState.INICIADA, ChargeState.APROVADA, ChargeState.CANCELADA) & _TAKEN.equals(0)
+        if unless_confirmed:
+            when &= STATUS.none_of(Status.CONFIRMADO)
+        return self._table.write(order_id, _STATE.set(ChargeState.CANCELADA), self._touch(), when=when)
 
     def _mark_expired(self, order_id: str) -> bool:
         """Record that the authorisation expired, or somebody voided it at the gateway. False if money was taken."""
-        return self._table.update(
-            order_id,
-            update="SET #cobranca.#vencida = :sim",
-            condition="#cobranca.#estado = :aprovada AND #cobranca.#capturadoCentavos = :zero",
-            values={":sim": {"BOOL": True}, ":aprovada": s(ChargeState.APROVADA), ":zero": n(0)},
-        )
+        when = _STATE.equals(ChargeState.APROVADA) & _TAKEN.equals(0)
+        return self._table.write(order_id, (CHARGE / "vencida").set(True), when=when)
 
     def mark_in_doubt(self, order_id: str) -> bool:
         """Mark a charge that the gateway does not know, so that it is looked up again later. False if it is known."""
-        return self._table.update(
-            order_id,
-            update="SET #cobranca.#duvidosa = :sim",
-            condition="#cobranca.#estado = :iniciada",
-            values={":sim": {"BOOL": True}, ":iniciada": s(ChargeState.INICIADA)},
-        )
+        return self._table.write(order_id, (CHARGE / "duvidosa").set(True), when=_STATE.equals(ChargeState.INICIADA))
 
     # --- Refunds ---
 
@@ -305,34 +237,17 @@ class PaymentLedger:
         False if that number is taken, no money was taken, or the order is neither being undone nor cancelled.
         """
         refund = {"estado": RefundState.INICIADO, "valorCentavos": amount_cents, "em": int(self._now())}
-        return self._table.update(
-            order_id,
-            update=f"SET #estornos.#{number} = :estorno, #atualizadoEm = :agora",
-            condition=(
-                f"attribute_not_exists(#estornos.#{number}) AND #cobranca.#estado = :aprovada "
-                "AND (attribute_exists(#cancelando) OR NOT #status IN (:recebido, :confirmado))"
-            ),
-            values={
-                ":estorno": {"M": _attributes(refund)},
-                ":aprovada": s(ChargeState.APROVADA),
-                ":recebido": s(Status.RECEBIDO),
-                ":confirmado": s(Status.CONFIRMADO),
-                ":agora": self._iso(),
-            },
-        )
+        wanted = CANCELLING.exists | STATUS.none_of(Status.RECEBIDO, Status.CONFIRMADO)
+        when = (REFUNDS / number).absent & _STATE.equals(ChargeState.APROVADA) & wanted
+        return self._table.write(order_id, (REFUNDS / number).set(refund), self._touch(), when=when)
 
     def record_refund(self, order_id: str, refund: Refund) -> bool:
         """Record what the gateway says of a refund. False if the order has no payment."""
         fields = {"estado": refund.state, "valorCentavos": refund.amount_cents, "em": int(self._now())}
-        return self._table.update(
-            order_id,
-            update=f"SET #estornos.#{refund.number} = :estorno, #atualizadoEm = :agora",
-            condition="attribute_exists(#cobranca)",
-            values={":estorno": {"M": _attributes(fields)}, ":agora": self._iso()},
-        )
+        return self._table.write(order_id, (REFUNDS / refund.number).set(fields), self._touch(), when=CHARGE.exists)
 
-    def _iso(self) -> AttributeValueTypeDef:
-        return s(iso(self._now()))
+    def _touch(self) -> Change:
+        return UPDATED_AT.set(iso(self._now()))
 
 
 def method_from(item: Item) -> Method | None:
@@ -372,14 +287,13 @@ def _rejection_from(charge: Item) -> Rejection | None:
     return Rejection(code, parameter, request_id, optional_integer(stored, "limiteCentavos"))
 
 
-def _rejection_attribute(rejection: Rejection) -> AttributeValueTypeDef:
-    fields = {
+def _as_stored(rejection: Rejection) -> Value:
+    return {
         "codigo": rejection.code,
         "parametro": rejection.parameter,
         "requisicao": rejection.request_id,
         "limiteCentavos": rejection.limit_cents,
     }
-    return {"M": _attributes(fields)}
 
 
 def returned_cents(refunds: tuple[Refund, ...]) -> int:
@@ -401,12 +315,6 @@ def refunds_from(item: Item) -> tuple[Refund, ...]:
         )
         for number, refund in refunds
     )
-
-
-def _attributes(fields: Mapping[str, str | int | None]) -> dict[str, AttributeValueTypeDef]:
-    return {
-        name: s(value) if isinstance(value, str) else n(value) for name, value in fields.items() if value is not None
-    }
 
 
 add_aliases(__name__)

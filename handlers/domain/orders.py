@@ -11,27 +11,28 @@ import re
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final
 
+from handlers.domain import row
 from handlers.domain.aliases import add_aliases
 from handlers.domain.basket import as_attribute, lines_from
-from handlers.domain.cases import LEAVE_LIST, CaseList, SaleCause
+from handlers.domain.cases import SaleCause
 from handlers.domain.clock import from_iso, iso
 from handlers.domain.errors import refused_lines
+from handlers.domain.expressions import Change, Stored, encoded
 from handlers.domain.first_release import require_migrated_ledger
 from handlers.domain.ledger import ChargeState, LedgerCharge, charge_from, method_from, refunds_from
 from handlers.domain.listing import customer_code, search_text
-from handlers.domain.outbox import APPEND, appending, status_entry
+from handlers.domain.outbox import status_entry
 from handlers.domain.paid import RELEASE_ATTRIBUTES, is_paid, release_of
 from handlers.domain.sale import Sale, sale_from
 from handlers.domain.shipment import Shipment, shipment_from
-from handlers.domain.status import PAYMENT_SECRETS, Status, allowed_from
-from handlers.domain.table import Table, integer, member, n, optional_integer, optional_text, s, submap, text
-from handlers.domain.waiting import Wait, waits_for
+from handlers.domain.state import OrderState, state_from
+from handlers.domain.status import Status, allowed_from
+from handlers.domain.table import Table, integer, member, optional_integer, optional_text, submap, text
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from mypy_boto3_dynamodb import DynamoDBClient
-    from mypy_boto3_dynamodb.type_defs import AttributeValueTypeDef
 
     from handlers.domain.basket import Lines
     from handlers.domain.clock import Clock
@@ -66,9 +67,6 @@ SUMMARY_ATTRIBUTES: Final = (
     *("itens", "esperaDesde", "causa", "cancelamentos", "cancelando", "devolucoes"),
 )
 """What `Orders.read_summary` reads."""
-
-_NO_SECRETS: Final = f"REMOVE #{', #'.join(PAYMENT_SECRETS)}"
-_NEW_STATUS: Final = f"SET #status = :novo, #atualizadoEm = :agora, {APPEND} {_NO_SECRETS}"
 
 LONGEST_WAIT_SECONDS: Final = 24 * 3600
 """After a day the customer has bought elsewhere: the saga is not started any more, and the order goes to a person."""
@@ -117,7 +115,7 @@ class OrderSummary:
     """What GET needs to answer a customer."""
 
     order_id: str
-    status: Status
+    state: OrderState
     created_at: str
     updated_at: str
     reason: str | None  # class name of the error that stopped the order
@@ -126,18 +124,20 @@ class OrderSummary:
     owner: str | None = None  # compared with the caller, never shown
     refused_lines: Sequence[Mapping[str, object]] = ()  # the lines that could not be reserved, and why
     free: bool = False  # it costs nothing
-    settled: bool = False  # neither the saga nor a person has anything left to do
-    wait: Wait | None = None
     shipment: Shipment | None = None
     method: Method | None = None
     action: Mapping[str, str] | None = field(default=None, repr=False)  # what the customer must do
-    gave_up: bool = False
     sale: Sale | None = None  # only if somebody cancelled, or asked to return goods
+
+    @property
+    def status(self) -> Status:
+        """As stored."""
+        return self.state.status
 
     @property
     def paid(self) -> bool:
         """Confirmed, nothing left to pay, and its reservation settled. A refund does not undo it."""
-        return is_paid(self.status, self.charge, free=self.free, settled=self.settled)
+        return is_paid(self.status, self.charge, free=self.free, settled=self.state.settled)
 
 
 def canonical_input(order: Order) -> str:
@@ -198,46 +198,31 @@ class Orders:
         False may also mean that this same write already arrived and its answer was lost: compare the contents.
         """
         item = {
-            "pedidoId": s(order.order_id),
-            "itens": as_attribute(order.lines),
-            "valorCentavos": n(order.amount_cents),
-            "status": s(Status.RECEBIDO),
-            "criadoEm": s(order.created_at),
-            "atualizadoEm": s(order.created_at),
-            "pendenteDesde": s(order.created_at),
-            "busca": s(search_text(order.order_id, order.lines)),
+            row.ID: order.order_id,
+            row.LINES: Stored(as_attribute(order.lines)),
+            row.AMOUNT: order.amount_cents,
+            row.FREIGHT: order.freight_cents or None,
+            row.DISCOUNT: order.discount_cents or None,
+            row.FAULTS: order.faults or None,
+            row.STATUS: Status.RECEBIDO,
+            **dict.fromkeys((row.CREATED_AT, row.UPDATED_AT, row.PENDING_SINCE), order.created_at),
+            row.EVENTS: Stored({"L": [status_entry(Status.RECEBIDO, order.created_at)]}),
+            row.SEARCH: search_text(order.order_id, order.lines),
+            row.OWNER: owner,
+            row.CUSTOMER: None if customer is None else customer_code(customer),
+            row.CARD_TOKEN: card_token or None,
+            row.GATEWAY_CUSTOMER: gateway_customer,
+            row.METHOD: method,
+            row.RETURN_URL: return_url or None,
+            row.MAY_GO_EXPRESS: (express and method is None) or None,
         }
-        item["eventos"] = {"L": [status_entry(Status.RECEBIDO, order.created_at)]}
-        if card_token:
-            item["cartaoToken"] = s(card_token)
-        if gateway_customer is not None:
-            item["clienteGateway"] = s(gateway_customer)
-        item |= {name: s(value) for name, value in (("meio", method), ("urlRetorno", return_url)) if value}
-        if express and method is None:
-            item["expresso"] = {"BOOL": True}
-        if customer is not None:
-            item["comprador"] = s(customer_code(customer))
-        if owner is not None:
-            item["cliente"] = s(owner)
-        if order.freight_cents:
-            item["freteCentavos"] = n(order.freight_cents)
-        if order.discount_cents:
-            item["descontoCentavos"] = n(order.discount_cents)
-        if order.faults:
-            item["falhas"] = {"M": {state: s(fault) for state, fault in order.faults.items()}}
-        return self._table.insert(item)
+        return self._table.insert({name: encoded(value) for name, value in item.items() if value is not None})
 
     def replace_card_token(self, order_id: str, card_token: str, gateway_customer: str | None = None) -> bool:
         """Pay with another token. False, and nothing changes, if a charge was tried or the order left RECEBIDO."""
         # A saved card and its customer change together.
-        whose = {} if gateway_customer is None else {":dono": s(gateway_customer)}
-        return self._table.update(
-            order_id,
-            update="SET #cartaoToken = :cartaoToken"
-            + (", #clienteGateway = :dono" if whose else " REMOVE #clienteGateway"),
-            condition="#status = :recebido AND attribute_not_exists(#cobranca)",
-            values={":cartaoToken": s(card_token), ":recebido": s(Status.RECEBIDO), **whose},
-        )
+        changes = row.CARD_TOKEN.set(card_token), row.GATEWAY_CUSTOMER.set(gateway_customer)
+        return self._table.write(order_id, *changes, when=row.STATUS.equals(Status.RECEBIDO) & row.CHARGE.absent)
 
     def read(self, order_id: str) -> StoredOrder | None:
         """The order as stored; None if there is none."""
@@ -263,7 +248,7 @@ class Orders:
         action = submap(item, "acao") or {}
         return OrderSummary(
             order_id=order_id,
-            status=member(item, "status", Status),
+            state=state_from(item),
             created_at=text(item, "criadoEm"),
             updated_at=text(item, "atualizadoEm"),
             reason=optional_text(item, "motivo"),
@@ -272,11 +257,8 @@ class Orders:
             owner=optional_text(item, "cliente"),
             refused_lines=refused_lines(optional_text(item, "detalhe")),
             free=optional_integer(item, "valorCentavos") == 0,
-            settled="pendenteDesde" not in item and optional_text(item, "lista") != CaseList.LEFT_OPEN,
             method=method_from(item),
             action={name: text(action, name) for name in action} or None,
-            gave_up="desistiuEm" in item,
-            wait=waits_for(optional_text(item, "lista")),
             shipment=shipment_from(item),
             sale=sale_from(item) if item.keys() & {"cancelamentos", "devolucoes"} else None,
         )
@@ -291,60 +273,43 @@ class Orders:
 
         ``pendenteDesde`` stays until the reservation is settled, so that the reconciler still finds the order.
         """
-        condition, values = _may_become(Status.CONFIRMADO, iso(self._now()))
         # Another run may have met a decline, or a customer who gave up, and be releasing the stock.
-        paid = "#cobranca.#estado = :aprovada AND attribute_not_exists(#cobranca.#recusa)"
-        free = "#valorCentavos = :zero AND attribute_not_exists(#desistiuEm)"
-        return self._table.update(
-            order_id,
-            update=_NEW_STATUS,
-            condition=f"{condition} AND (({paid}) OR ({free}))",
-            values={**values, ":aprovada": s(ChargeState.APROVADA), ":zero": n(0)},
-        )
+        paid = (row.CHARGE / "estado").equals(ChargeState.APROVADA) & (row.CHARGE / "recusa").absent
+        free = row.AMOUNT.equals(0) & row.GAVE_UP_AT.absent
+        when = row.STATUS.among(*allowed_from(Status.CONFIRMADO)) & (paid | free)
+        return self._table.write(order_id, *_become(Status.CONFIRMADO, iso(self._now())), when=when)
 
     def mark_compensating(self, order_id: str) -> bool:
         """Write COMPENSANDO. False if the order may not be undone: it and `confirm` exclude each other."""
-        now = iso(self._now())
-        condition, values = _may_become(Status.COMPENSANDO, now, again=False)
-        if self._table.update(order_id, update=_NEW_STATUS, condition=condition, values=values):
+        now, target = iso(self._now()), Status.COMPENSANDO
+        others = (status for status in allowed_from(target) if status is not target)
+        if self._table.write(order_id, *_become(target, now), when=row.STATUS.among(*others)):
             return True
         # Without an outbox entry: a refund is tried hundreds of times in an outage, and a row ends at 400 KB.
-        return self._table.update(
-            order_id,
-            update=f"SET #atualizadoEm = :agora {_NO_SECRETS}",
-            condition="#status = :novo",
-            values={":novo": s(Status.COMPENSANDO), ":agora": s(now)},
-        )
+        return self._table.write(order_id, row.UPDATED_AT.set(now), *row.FORGET_SECRETS, when=row.STATUS.equals(target))
 
     def take_out_of_pending(self, order_id: str) -> bool:
         """Take a settled order out of the pending ones and the cases. False if it is not CONFIRMADO.
 
         If that makes it paid, the same write announces it and releases it to the warehouse, once.
         """
-        update, condition = f"{LEAVE_LIST}, #pendenteDesde", "#status = :confirmado"
-        values = {":confirmado": s(Status.CONFIRMADO)}
+        over, confirmed = (*row.LEAVE_LIST, row.PENDING_SINCE.remove()), row.STATUS.equals(Status.CONFIRMADO)
         release = release_of(self._table.read(order_id, RELEASE_ATTRIBUTES) or {}, iso(self._now()))
-        released = release is not None and self._table.update(
-            order_id,
-            update=f"SET {release.assignments} {update}",
-            condition=f"{condition} AND {release.condition}",
-            values={**values, **release.values},
-        )
-        # An attempt that comes late must not erase the case of a cancellation.
-        later = {f":causa{index}": s(cause) for index, cause in enumerate(SaleCause)}
-        condition += f" AND NOT #causa IN ({', '.join(later)})"
         return (
-            released
-            or self._table.update(order_id, update=update, condition=condition, values=values | later)
+            (bool(release) and self._table.write(order_id, *release, *over, when=confirmed & row.PAID_AT.absent))
+            # An attempt that comes late must not erase the case of a cancellation.
+            or self._table.write(order_id, *over, when=confirmed & row.CAUSE.none_of(*SaleCause))
             or self.read_status(order_id) is Status.CONFIRMADO
         )
 
 
-def _may_become(target: Status, at: str, *, again: bool = True) -> tuple[str, dict[str, AttributeValueTypeDef]]:
-    """The condition for writing ``target`` with `_NEW_STATUS`, and the values of both."""
-    allowed = {f":de{i}": s(status) for i, status in enumerate(allowed_from(target)) if again or status is not target}
-    values = {**allowed, ":novo": s(target), ":agora": s(at), **appending(status_entry(target, at))}
-    return f"#status IN ({', '.join(allowed)})", values
+def _become(status: Status, at: str) -> tuple[Change, ...]:
+    return (
+        row.STATUS.set(status),
+        row.UPDATED_AT.set(at),
+        row.EVENTS.append(status_entry(status, at)),
+        *row.FORGET_SECRETS,
+    )
 
 
 def _canonical(content: Mapping[str, object]) -> str:

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import json
 from enum import StrEnum
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING
 
 from handlers.domain.table import s, submaps
 
@@ -17,9 +17,6 @@ if TYPE_CHECKING:
 
     from handlers.domain.status import Status
     from handlers.domain.table import Item
-
-APPEND: Final = "#eventos = list_append(if_not_exists(#eventos, :semEventos), :eventos)"
-"""One assignment of a SET clause. `appending` makes its values."""
 
 
 class EventType(StrEnum):
@@ -54,11 +51,6 @@ def entry(kind: EventType, status: Status, at: str, **fields: object) -> Attribu
     """
     more = {"dados": s(json.dumps(fields, ensure_ascii=False, separators=(",", ":")))} if fields else {}
     return {"M": {"tipo": s(kind), "status": s(status), "em": s(at), **more}}
-
-
-def appending(*new: AttributeValueTypeDef) -> Item:
-    """The values of `APPEND`."""
-    return {":semEventos": {"L": []}, ":eventos": {"L": list(new)}}
 
 
 def entries(row: Item) -> list[Item]:

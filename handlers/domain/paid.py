@@ -2,18 +2,20 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import TYPE_CHECKING, Final
 
 from handlers.domain import outbox
 from handlers.domain.basket import is_test_order, lines_from
 from handlers.domain.environment import WAREHOUSE
 from handlers.domain.ledger import charge_from
+from handlers.domain.row import EVENTS, PAID_AT, SHIPMENT
 from handlers.domain.settings import flag
 from handlers.domain.shipment import ShipmentState
 from handlers.domain.status import Status
-from handlers.domain.table import member, optional_integer, s
+from handlers.domain.table import member, optional_integer
 
 if TYPE_CHECKING:
+    from handlers.domain.expressions import Change
     from handlers.domain.ledger import LedgerCharge
     from handlers.domain.table import Item
 
@@ -22,14 +24,6 @@ RELEASE_ATTRIBUTES: Final = (
     *("pendenteDesde", "migradoEm", "eventos", "pagoEm"),
 )
 """What `release_of` needs."""
-
-
-class Release(NamedTuple):
-    """What the write that settles an order adds, to announce it as paid."""
-
-    assignments: str
-    condition: str
-    values: Item
 
 
 def is_paid(status: Status, charge: LedgerCharge | None, *, free: bool, settled: bool) -> bool:
@@ -43,19 +37,16 @@ def is_announced(row: Item) -> bool:
     return "migradoEm" not in row and not is_test_order(lines_from(row))
 
 
-def release_of(row: Item, at: str) -> Release | None:
-    """For an order whose reservation was just settled. None if it is unpaid, or must not be shipped (again)."""
+def release_of(row: Item, at: str) -> list[Change]:
+    """What announces a settled order as paid, while `PAID_AT` is absent. Nothing if it must not be shipped (again)."""
     # An order that ended before there were events may have been shipped long ago.
     recent = "pendenteDesde" in row or any("tipo" not in entry for entry in outbox.entries(row))
     if "pagoEm" in row or not recent or not is_announced(row):
-        return None
+        return []
     charge, free = charge_from(row), optional_integer(row, "valorCentavos") == 0
     if not is_paid(member(row, "status", Status), charge, free=free, settled=True):
-        return None
+        return []
     otherwise = {"pagoPorFora": True} if charge is not None and charge.taken_cents < charge.amount_cents else {}
     event = outbox.entry(outbox.EventType.PAID, Status.CONFIRMADO, at, **otherwise)
-    assignments, values = f"#pagoEm = :pagoEm, {outbox.APPEND}", {":pagoEm": s(at), **outbox.appending(event)}
-    if flag(WAREHOUSE):
-        assignments += ", #entrega = :entrega"
-        values[":entrega"] = {"M": {"estado": s(ShipmentState.RELEASED)}}
-    return Release(assignments, "attribute_not_exists(#pagoEm)", values)
+    to_warehouse = [SHIPMENT.set({"estado": ShipmentState.RELEASED})] if flag(WAREHOUSE) else []
+    return [PAID_AT.set(at), EVENTS.append(event), *to_warehouse]

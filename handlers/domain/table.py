@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, TypeVar, cast
 from botocore.exceptions import ClientError
 
 from handlers.domain.aws import error_code
+from handlers.domain.expressions import Change, Condition, rendered
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Sequence
@@ -211,6 +212,10 @@ class Table:
                 raise
             return False
         return True
+
+    def write(self, key: str, *changes: Change, when: Condition) -> bool:
+        """`update`, without placeholders."""
+        return self.update(key, **rendered(changes, when))
 
     def update(self, key: str, *, update: str, condition: str, values: Item) -> bool:
         """One conditional write. False, and nothing is written, if the condition does not hold.

@@ -6,10 +6,11 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from handlers.domain.first_release import UnmigratedRowError
-from handlers.domain.outbox import APPEND, appending, entries, status_entry
+from handlers.domain.outbox import entries, status_entry
 from handlers.domain.paid import is_announced
+from handlers.domain.row import EVENTS, PUBLISHED, STATUS
 from handlers.domain.status import Status
-from handlers.domain.table import MalformedItemError, member, n, optional_integer, optional_text, s, text
+from handlers.domain.table import MalformedItemError, member, optional_integer, optional_text, text
 from handlers.events.contract import SOURCE, Event, events_of
 
 if TYPE_CHECKING:
@@ -69,8 +70,7 @@ class Relay:
         if written and written[-1] != status:
             # An execution of an older saga version writes its status without an entry.
             missing = status_entry(status, text(row, "atualizadoEm"), optional_text(row, "motivo"))
-            values = {":lido": s(status), **appending(missing)}
-            self.orders.update(order_id, update=f"SET {APPEND}", condition="#status = :lido", values=values)
+            self.orders.write(order_id, EVENTS.append(missing), when=STATUS.equals(status))
             row = self.orders.read_many([order_id], _ATTRIBUTES).get(order_id, row)
         cursor = 0 if again else optional_integer(row, "publicados") or 0
         return [event for event in events_of(row) if event.sequence > cursor]
@@ -91,11 +91,7 @@ class Relay:
             elif event.order_id not in refused:
                 cursors[event.order_id] = event.sequence
         for order_id, cursor in cursors.items():
-            self.orders.update(
-                order_id,
-                update="SET #publicados = :ate",
-                condition="attribute_exists(#eventos) AND (attribute_not_exists(#publicados) OR #publicados < :ate)",
-                values={":ate": n(cursor)},
-            )
+            behind = PUBLISHED.absent | PUBLISHED.below(cursor)
+            self.orders.write(order_id, PUBLISHED.set(cursor), when=EVENTS.exists & behind)
         if refused:
             raise EventsRefusedError(f"EventBridge refused events, by order: {refused}")

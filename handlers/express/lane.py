@@ -9,6 +9,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from handlers.domain.clock import iso
+from handlers.domain.row import EXPRESS_AT, LIST, MAY_GO_EXPRESS, RESENT, STATUS
 from handlers.domain.status import Status
 from handlers.domain.table import Table, s
 
@@ -16,6 +17,8 @@ if TYPE_CHECKING:
     from mypy_boto3_dynamodb import DynamoDBClient
 
     from handlers.domain.clock import Clock
+
+_UNSTARTED = MAY_GO_EXPRESS.exists & STATUS.equals(Status.RECEBIDO)
 
 
 class Lane:
@@ -27,22 +30,13 @@ class Lane:
 
     def enter(self, order_id: str) -> bool:
         """Write ``expressoEm``. True once, for whoever may start Express, and never for an order that has waited."""
-        return self._table.update(
-            order_id,
-            # Messages that were lost before must not make the reconciler slower to recover a run that dies.
-            update="SET #expressoEm = :agora REMOVE #expresso, #reenvio",
-            condition="attribute_exists(#expresso) AND #status = :recebido AND attribute_not_exists(#lista)",
-            values={":agora": s(iso(self._now())), ":recebido": s(Status.RECEBIDO)},
-        )
+        # Messages that were lost before must not make the reconciler slower to recover a run that dies.
+        changes = EXPRESS_AT.set(iso(self._now())), MAY_GO_EXPRESS.remove(), RESENT.remove()
+        return self._table.write(order_id, *changes, when=_UNSTARTED & LIST.absent)
 
     def bypass(self, order_id: str) -> None:
         """The order starts on the Standard machine, and no later message may take it into the lane."""
-        self._table.update(
-            order_id,
-            update="REMOVE #expresso",
-            condition="attribute_exists(#expresso) AND #status = :recebido",
-            values={":recebido": s(Status.RECEBIDO)},
-        )
+        self._table.write(order_id, MAY_GO_EXPRESS.remove(), when=_UNSTARTED)
 
     def left_unsettled(self, order_id: str) -> bool:
         """Whether the order is confirmed, and neither settled nor a person's."""

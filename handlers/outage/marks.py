@@ -7,7 +7,8 @@ from typing import TYPE_CHECKING, Final
 
 from handlers.domain.cases import CASES_INDEX
 from handlers.domain.clock import from_iso, iso
-from handlers.domain.table import Table, optional_text, s
+from handlers.domain.row import CANCELLING, LIST, PENDING_SINCE
+from handlers.domain.table import Table, optional_text
 from handlers.domain.waiting import CUSTOMER_LIST, GatewayList
 from handlers.outage.limits import MOST_WAITING
 
@@ -25,26 +26,13 @@ class Marks:
 
     def mark_running(self, order_id: str) -> bool:
         """The order waits inside its execution. False if the row stays as it is."""
-        return self._table.update(
-            order_id,
-            update="SET #lista = :running",
-            condition="(attribute_exists(#pendenteDesde) OR attribute_exists(#cancelando)) "
-            "AND (attribute_not_exists(#lista) OR #lista IN (:queued, :customer))",
-            values={
-                ":running": s(GatewayList.RUNNING),
-                ":queued": s(GatewayList.QUEUED),
-                ":customer": s(CUSTOMER_LIST),
-            },
-        )
+        unfinished = PENDING_SINCE.exists | CANCELLING.exists
+        no_case = LIST.absent | LIST.among(GatewayList.QUEUED, CUSTOMER_LIST)
+        return self._table.write(order_id, LIST.set(GatewayList.RUNNING), when=unfinished & no_case)
 
     def mark_queued(self, order_id: str) -> bool:
         """The order waits in the queue. False if the row stays as it is."""
-        return self._table.update(
-            order_id,
-            update="SET #lista = :queued",
-            condition="attribute_exists(#pendenteDesde) AND attribute_not_exists(#lista)",
-            values={":queued": s(GatewayList.QUEUED)},
-        )
+        return self._table.write(order_id, LIST.set(GatewayList.QUEUED), when=PENDING_SINCE.exists & LIST.absent)
 
     def count(self, mark: GatewayList, *, accepted_by: float) -> int:
         """How many orders have the mark, up to `MOST_WAITING`. The index may lag."""

@@ -12,10 +12,25 @@ from typing import TYPE_CHECKING, Final
 
 from handlers.domain.cases import CaseList, SaleCause
 from handlers.domain.clock import from_iso, iso
+from handlers.domain.expressions import Stored
 from handlers.domain.ledger import LedgerCharge, charge_from, refunds_from
 from handlers.domain.orders import POSTED_ATTRIBUTES, Order, order_from
-from handlers.domain.outbox import APPEND, appending, status_entry
-from handlers.domain.status import FINAL, PAYMENT_SECRETS, RECONCILER_TRANSITIONS, TRANSITIONS, Status
+from handlers.domain.outbox import status_entry
+from handlers.domain.row import (
+    ASKED_AT,
+    CASE,
+    CASE_TOKEN,
+    CAUSE,
+    CHECK_AT,
+    EVENTS,
+    FORGET_SECRETS,
+    LIST,
+    PENDING_SINCE,
+    RESENT,
+    STATUS,
+    UPDATED_AT,
+)
+from handlers.domain.status import FINAL, RECONCILER_TRANSITIONS, TRANSITIONS, Status
 from handlers.domain.table import Table, integer, member, n, optional_integer, optional_text, s, submap, text
 from handlers.domain.waiting import Wait, waits_for
 
@@ -23,7 +38,6 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from mypy_boto3_dynamodb import DynamoDBClient
-    from mypy_boto3_dynamodb.type_defs import AttributeValueTypeDef
 
     from handlers.domain.clock import Clock
     from handlers.domain.gateway import Refund
@@ -170,102 +184,52 @@ class ReconcilerRows:
         Otherwise returns the epoch second of the claim. The status becomes REQUER_INTERVENCAO_HUMANA where it may. An
         order that is CONFIRMADO or RESOLVIDO_MANUALMENTE keeps its status.
         """
-        now = self._now()
-        status = _status_of_case(row.status)
-        sets = ["#status = :novo", "#caso = :caso", "#atualizadoEm = :agora"]
-        sets += ["#lista = :lista", "#esperaDesde = :agora", "#causa = :causa"]
-        removes = [f"#{name}" for name in (*PAYMENT_SECRETS, "tokenDoCaso")]
-        values: dict[str, AttributeValueTypeDef] = {}
+        now, status = self._now(), _status_of_case(row.status)
+        changes = [STATUS.set(status), UPDATED_AT.set(iso(now)), *FORGET_SECRETS]
+        changes += CASE.set(Stored({"M": _new_case(row, key, reason, now)})), CAUSE.set(reason), CASE_TOKEN.remove()
+        changes += LIST.set(CaseList.WAITING), ASKED_AT.set(iso(now))
         if status is not row.status:
-            sets.append(APPEND)
-            values |= appending(status_entry(status, iso(now)))
+            changes.append(EVENTS.append(status_entry(status, iso(now))))
         if status is not row.status and row.check_at is not None:
             # A closed order is open again: move it to the other index. One that stays closed stays due there.
-            sets.append("#pendenteDesde = :agora")
-            removes.append("#verificarEm")
-        condition = "#status = :lido AND #atualizadoEm = :atualizado AND "
-        if row.case is None:
-            condition += "attribute_not_exists(#caso)"
-        else:
-            condition += "#caso = :casoLido"
-            values[":casoLido"] = {"M": row.case.fields}
-        values |= {
-            ":novo": s(status),
-            ":lista": s(CaseList.WAITING),
-            ":causa": s(reason),
-            ":lido": s(row.status),
-            ":atualizado": s(row.updated_at),
-            ":agora": s(iso(now)),
-            ":caso": {"M": _new_case(row, key, reason, now)},
-        }
-        claimed = self._table.update(
-            row.order_id,
-            update=f"SET {', '.join(sets)} REMOVE {', '.join(removes)}",
-            condition=condition,
-            values=values,
-        )
-        return int(now) if claimed else None
+            changes += PENDING_SINCE.set(iso(now)), CHECK_AT.remove()
+        same_case = CASE.absent if row.case is None else CASE.equals(Stored({"M": row.case.fields}))
+        when = STATUS.equals(row.status) & UPDATED_AT.equals(row.updated_at) & same_case
+        return int(now) if self._table.write(row.order_id, *changes, when=when) else None
 
     def reopen(self, row: ReconcilerRow, reason: CaseReason) -> bool:
         """Stop calling an order undone whose execution waits for a person. False if none waits.
 
         The task token stays: that execution gets the answer, and has sent the message.
         """
-        at = iso(self._now())
-        now = s(at)
-        return self._table.update(
+        now, status = iso(self._now()), Status.REQUER_INTERVENCAO_HUMANA
+        return self._table.write(
             row.order_id,
-            update="SET #status = :novo, #causa = :causa, #caso = if_not_exists(#caso, :caso), "
-            f"#pendenteDesde = :agora, #atualizadoEm = :agora, {APPEND} REMOVE #verificarEm",
-            condition="#status = :lido AND attribute_exists(#tokenDoCaso)",
-            values={
-                ":novo": s(Status.REQUER_INTERVENCAO_HUMANA),
-                ":causa": s(reason),
-                ":caso": {"M": {"origem": s("saga"), "abertoEm": now}},
-                ":agora": now,
-                **appending(status_entry(Status.REQUER_INTERVENCAO_HUMANA, at)),
-                ":lido": s(row.status),
-            },
+            *(STATUS.set(status), UPDATED_AT.set(now), EVENTS.append(status_entry(status, now))),
+            *(CAUSE.set(reason), CASE.set_once({"origem": "saga", "abertoEm": now})),
+            *(PENDING_SINCE.set(now), CHECK_AT.remove()),
+            when=STATUS.equals(row.status) & CASE_TOKEN.exists,
         )
 
     def mark_notified(self, order_id: str, *, key: str, claimed_at: int) -> bool:
         """Record that the message of this claim was sent. False if there is another claim since."""
-        return self._table.update(
-            order_id,
-            update="SET #caso.#avisadoEm = :agora",
-            condition="#caso.#chave = :chave AND #caso.#reivindicadoEm = :reivindicado",
-            values={":agora": n(int(self._now())), ":chave": s(key), ":reivindicado": n(claimed_at)},
-        )
+        when = (CASE / "chave").equals(key) & (CASE / "reivindicadoEm").equals(claimed_at)
+        return self._table.write(order_id, (CASE / "avisadoEm").set(int(self._now())), when=when)
 
     def count_resend(self, row: ReconcilerRow) -> bool:
         """Count one more message of an order without an execution, before it is sent. False if the order changed."""
-        resent: Item = {"vezes": n(row.resends.times + 1), "em": n(int(self._now()))}
-        values: dict[str, AttributeValueTypeDef] = {":novo": {"M": resent}, ":lido": s(row.status)}
-        condition = "#status = :lido AND "
-        if row.resends.times == 0:
-            condition += "attribute_not_exists(#reenvio)"
-        else:
-            condition += "#reenvio.#vezes = :vezes"
-            values[":vezes"] = n(row.resends.times)
-        return self._table.update(row.order_id, update="SET #reenvio = :novo", condition=condition, values=values)
+        times = row.resends.times
+        when = STATUS.equals(row.status) & ((RESENT / "vezes").equals(times) if times else RESENT.absent)
+        return self._table.write(row.order_id, RESENT.set({"vezes": times + 1, "em": int(self._now())}), when=when)
 
     def check_soon(self, row: ReconcilerRow) -> bool:
         """Have the next round look at a closed order. False if its status changed meanwhile."""
-        return self._table.update(
-            row.order_id,
-            update="SET #verificarEm = :agora",
-            condition="#status = :lido",
-            values={":agora": s(iso(self._now())), ":lido": s(row.status)},
-        )
+        return self._table.write(row.order_id, CHECK_AT.set(iso(self._now())), when=STATUS.equals(row.status))
 
     def reschedule(self, row: ReconcilerRow, when: float | None) -> bool:
         """Set when to look at a closed order again, or never. False if another run did so meanwhile."""
-        values = {":lido": s(row.check_at or "")}
-        update = "REMOVE #verificarEm"
-        if when is not None:
-            update = "SET #verificarEm = :quando"
-            values[":quando"] = s(iso(when))
-        return self._table.update(row.order_id, update=update, condition="#verificarEm = :lido", values=values)
+        look = CHECK_AT.set(None if when is None else iso(when))
+        return self._table.write(row.order_id, look, when=CHECK_AT.equals(row.check_at or ""))
 
 
 def _status_of_case(status: Status) -> Status:

@@ -6,11 +6,12 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
 from handlers.domain.clock import iso
-from handlers.domain.outbox import APPEND, EventType, appending, entry
+from handlers.domain.outbox import EventType, entry
+from handlers.domain.row import EVENTS, SHIPMENT
 from handlers.domain.sale import SALE_ATTRIBUTES, sale_from
 from handlers.domain.shipment import Shipment, ShipmentState
 from handlers.domain.status import Status
-from handlers.domain.table import Table, s
+from handlers.domain.table import Table
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -56,23 +57,11 @@ class Shipments:
         """Write the next state and its event. False if the shipment is no longer in the state that was read."""
         now, known = iso(self._now()), tracking_code or shipment.tracking_code
         event = entry(REPORTED[reported], Status.CONFIRMADO, now, **({"rastreio": known} if known else {}))
-        changes = Shipment(reported, tracking_code, now if reported is ShipmentState.DELIVERED else None).as_json()
-        return self._table.update(
-            order_id,
-            update=f"SET {APPEND}, {', '.join(f'#entrega.#{name} = :{name}' for name in changes)}",
-            condition="#entrega.#estado = :lido",
-            values={
-                ":lido": s(shipment.state),
-                **{f":{name}": s(value) for name, value in changes.items()},
-                **appending(event),
-            },
-        )
+        fields = Shipment(reported, tracking_code, now if reported is ShipmentState.DELIVERED else None).as_json()
+        changes = EVENTS.append(event), *((SHIPMENT / name).set(value) for name, value in fields.items())
+        return self._table.write(order_id, *changes, when=(SHIPMENT / "estado").equals(shipment.state))
 
     def track(self, order_id: str, shipment: Shipment, tracking_code: str) -> bool:
         """Add or correct the tracking code, without an event. False as for `advance`."""
-        return self._table.update(
-            order_id,
-            update="SET #entrega.#rastreio = :rastreio",
-            condition="#entrega.#estado = :lido",
-            values={":lido": s(shipment.state), ":rastreio": s(tracking_code)},
-        )
+        tracked = (SHIPMENT / "rastreio").set(tracking_code)
+        return self._table.write(order_id, tracked, when=(SHIPMENT / "estado").equals(shipment.state))

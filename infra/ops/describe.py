@@ -9,11 +9,11 @@ from typing import TYPE_CHECKING, Any, Final, Literal
 
 from handlers.domain.errors import refused_lines
 from handlers.domain.json_text import json_object
-from handlers.domain.status import CustomerStage, Status, StepName, customer_stage
-from handlers.domain.waiting import Wait, waits_for
+from handlers.domain.status import Status, StepName
+from handlers.domain.waiting import Wait
 from infra.ops.accounts import money_account, stock_account
 from infra.ops.cancellation.view import CancellationView, cancellations_of, tell_after_sale, verdict_after_sale
-from infra.ops.facts import sale_of
+from infra.ops.facts import sale_of, state_of
 from infra.ops.history import ASKING, UNNAMED
 from infra.ops.money import open_at_old_gateway, pay_by
 from infra.ops.order import Pending
@@ -166,11 +166,11 @@ def describe(order: Order, stack: DeployedStack, now: datetime | None = None) ->
     """Everything to say of the order. Later versions may add keys; they never rename one."""
     row, seen_at = order.row, now or datetime.now(UTC)
     reason, waiting, verdict = _reason(order), _waiting(order), _verdict(order)
-    lines = timeline(order)
+    lines, state = timeline(order), state_of(row)
     option = "" if stack.is_local else f" -s {stack.name}"
     following = _next_after_sale(order, option) or _next_step(order, option)
     # An execution that died leaves its mark behind, and needs a decision.
-    outage = waits_for(row.get("lista")) is Wait.GATEWAY and following.action == "wait"
+    outage = state.waits_for is Wait.GATEWAY and following.action == "wait"
     if outage:
         following = NextStep("wait", "outage", following.command)
     deadline = pay_by(row) if following.action == "wait" else None
@@ -180,9 +180,7 @@ def describe(order: Order, stack: DeployedStack, now: datetime | None = None) ->
         order=order.order_id,
         stack=stack.name,
         status=order.status,
-        stage=customer_stage(
-            order.status, row.get("cobranca", {}).get("estado"), awaits_customer=bool(pay_by(row))
-        ).value,
+        stage=state.stage.value,
         verdict=verdict,
         stop=_stop(order),
         waiting=waiting,
@@ -223,7 +221,6 @@ def _after_sale(view: OrderView, order: Order) -> OrderView:
     stock = view.stock.code if not sale.cancellations else "partly_cancelled" if sale.remaining else "cancelled"
     return replace(
         view,
-        stage=view.stage if sale.remaining else CustomerStage.CANCELLED.value,
         verdict=verdict,
         headline="outage" if view.headline == "outage" else verdict,
         tell=tell_after_sale(verdict, sale, view.money),

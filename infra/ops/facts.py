@@ -12,6 +12,7 @@ from boto3.dynamodb.types import TypeSerializer
 
 from handlers.domain.reservations import ReservationState, reservation_from
 from handlers.domain.sale import Sale, sale_from
+from handlers.domain.state import OrderState, state_from
 from handlers.domain.table import text
 from infra.names import ACTIVE_INDEX
 from infra.ops.errors import UnmigratedError
@@ -148,6 +149,12 @@ def sale_of(row: OrderRow) -> Sale:
     """The row as cancellations see it."""
     typed: Any = TypeSerializer().serialize(row)
     return sale_from(typed["M"])
+
+
+def state_of(row: OrderRow) -> OrderState:
+    """Where the order stands, as GET has it."""
+    typed: Any = TypeSerializer().serialize(row)
+    return state_from(typed["M"])
 
 
 def plain(item: Mapping[str, Any]) -> dict[str, Any]:

@@ -11,6 +11,7 @@ from handlers.domain.basket import OrderLine
 from handlers.domain.errors import EstoqueInsuficienteError, PrecoDivergenteError, SkuInexistenteError
 from handlers.domain.ledger import ChargeState, LedgerCharge
 from handlers.domain.orders import OrderSummary
+from handlers.domain.state import OrderState
 from handlers.domain.status import Status
 from tests.inprocess.functions import ORDERS
 from tests.inprocess.scene import charge as ledger_charge
@@ -71,7 +72,7 @@ def test_each_state_has_its_stage_and_its_message_as_the_contract_says(
 @pytest.mark.parametrize("charge", [None, *ChargeState])
 def test_every_order_has_a_message_that_is_true_about_its_money(status: Status, charge: ChargeState | None) -> None:
     tried = LedgerCharge(charge, "stripe", "pi_1", 1, 0, 0, 0, 1) if charge is not None else None
-    text = message(OrderSummary("p-1", status, "", "", None, tried))
+    text = message(OrderSummary("p-1", OrderState(status, tried and tried.state), "", "", None, tried))
     assert text.endswith(".")
     if "Nada foi cobrado" in text:
         assert charge in (None, ChargeState.RECUSADA, ChargeState.CANCELADA) or status is Status.FALHOU_SEM_RESERVA

@@ -137,7 +137,7 @@ def test_a_mark_that_arrives_after_the_end_is_refused():
 
 def test_an_order_that_cannot_be_marked_waits_all_the_same():
     world = Outage()
-    deny(world, "update_item", lambda request: ":running" in request["UpdateExpression"])
+    deny(world, "update_item", lambda request: {"S": "GATEWAY"} in request["ExpressionAttributeValues"].values())
     assert world.after(HOUR) == ("RECEBIDO", None)
     world.ends("CONFIRMADO")
 
