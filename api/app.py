@@ -38,12 +38,12 @@ from chalicelib.shipments import parse_report, record_report
 from chalicelib.starter import QueueMessage, Starter
 
 from handlers.cancellation.sales import Sales
-from handlers.domain import aws, environment, settings
-from handlers.domain.first_release import UnmigratedRowError
-from handlers.domain.metrics import Metric, emit
-from handlers.domain.orders import Orders, OrderSummary
-from handlers.domain.sale import Origin
+from handlers.common import aws, environment, settings
+from handlers.common.metrics import Metric, emit
 from handlers.express.lane import Lane
+from handlers.order.first_release import UnmigratedRowError
+from handlers.order.orders import Orders, OrderSummary
+from handlers.order.sale import Origin
 from handlers.outage.admission import admission
 from handlers.warehouse.shipments import Shipments
 

@@ -1,4 +1,4 @@
-"""The Lambda functions of the order saga: one module for each step, and `domain` for what they share."""
+"""The Lambda functions of the order saga: one module for each step, and packages for what they share."""
 
 import gc
 import os

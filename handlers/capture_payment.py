@@ -8,20 +8,20 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING, TypedDict
 
-from handlers.domain import wiring
-from handlers.domain.errors import AutorizacaoVencidaError, CapturaParcialError, ErroInesperado
-from handlers.domain.gateway import PaymentState
-from handlers.domain.gateways import unchanged
-from handlers.domain.ledger import ChargeState
-from handlers.domain.runtime import step
-from handlers.domain.status import Status, StepName
+from handlers.order.errors import AutorizacaoVencidaError, CapturaParcialError, ErroInesperado
+from handlers.order.gateway import PaymentState
+from handlers.order.ledger import ChargeState
+from handlers.order.status import Status, StepName
 from handlers.outage.payments import payment_may_wait
 from handlers.outage.steps import waiting_out_outages
+from handlers.payments.gateways import unchanged
+from handlers.saga import wiring
+from handlers.saga.runtime import step
 
 if TYPE_CHECKING:
-    from handlers.domain.event import StepEvent
-    from handlers.domain.gateways import Gateways
-    from handlers.domain.ledger import LedgerCharge, PaymentLedger
+    from handlers.order.ledger import LedgerCharge, PaymentLedger
+    from handlers.payments.gateways import Gateways
+    from handlers.saga.event import StepEvent
 
 
 class Capture(TypedDict):

@@ -13,8 +13,8 @@ from typing import TYPE_CHECKING, Final, TypedDict, cast
 
 from handlers.customer_wait.limits import TICK_SECONDS
 from handlers.customer_wait.step import CustomerWait, wait_seconds
-from handlers.domain import wiring
-from handlers.domain.errors import (
+from handlers.key_check.entry import reports_keys
+from handlers.order.errors import (
     CartaoRecusadoError,
     CobrancaIndefinidaError,
     ConflitoTransitorioError,
@@ -24,7 +24,7 @@ from handlers.domain.errors import (
     RequisicaoRejeitadaError,
     rejected,
 )
-from handlers.domain.gateway import (
+from handlers.order.gateway import (
     DOUBT_WINDOW_SECONDS,
     MAX_KEY_AGE_SECONDS,
     Method,
@@ -35,22 +35,22 @@ from handlers.domain.gateway import (
     SavedCards,
     WaitsForCustomer,
 )
-from handlers.domain.gateways import unchanged
-from handlers.domain.ledger import ChargeState, LedgerCharge
-from handlers.domain.payments import undo_payment
-from handlers.domain.runtime import step
-from handlers.domain.sagas import EXPRESS
-from handlers.domain.status import Status, StepName
-from handlers.key_check.entry import reports_keys
+from handlers.order.ledger import ChargeState, LedgerCharge
+from handlers.order.status import Status, StepName
 from handlers.outage.breaker import Breaker, breaker_for
 from handlers.outage.steps import charge_may_wait, waiting_out_outages
+from handlers.payments.gateways import unchanged
+from handlers.payments.refunds import undo_payment
+from handlers.saga import wiring
+from handlers.saga.runtime import step
+from handlers.saga.sagas import EXPRESS
 
 if TYPE_CHECKING:
-    from handlers.domain.clock import Clock
-    from handlers.domain.event import StepEvent
-    from handlers.domain.gateway import PaymentGateway
-    from handlers.domain.gateways import Gateways
-    from handlers.domain.ledger import OrderToCharge, PaymentLedger
+    from handlers.common.clock import Clock
+    from handlers.order.gateway import PaymentGateway
+    from handlers.order.ledger import OrderToCharge, PaymentLedger
+    from handlers.payments.gateways import Gateways
+    from handlers.saga.event import StepEvent
 
 _WANT_THE_MONEY: Final = frozenset({Status.RECEBIDO, Status.CONFIRMADO})
 """An order with another status must not keep an approved charge."""

@@ -6,19 +6,19 @@ from contextlib import suppress
 from typing import TYPE_CHECKING, TypedDict
 
 from handlers.cancellation.steps import is_due, sale_of, sales
-from handlers.domain import wiring
-from handlers.domain.errors import (
+from handlers.order.errors import (
     ConflitoTransitorioError,
     ErroInesperado,
     GatewayIndisponivelError,
 )
-from handlers.domain.gateway import RefundState
-from handlers.domain.runtime import step
-from handlers.domain.status import StepName
+from handlers.order.gateway import RefundState
+from handlers.order.status import StepName
+from handlers.saga import wiring
+from handlers.saga.runtime import step
 
 if TYPE_CHECKING:
-    from handlers.domain.event import StepEvent
-    from handlers.domain.sale import Sale
+    from handlers.order.sale import Sale
+    from handlers.saga.event import StepEvent
 
 
 class Concluded(TypedDict):

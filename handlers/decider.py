@@ -11,17 +11,18 @@ import time
 from typing import TYPE_CHECKING, Final
 
 from handlers.cancellation.steps import sales
+from handlers.common import aws, environment
+from handlers.common.redaction import make_logger
+from handlers.common.settings import required, time_scale
+from handlers.common.table import Table
 from handlers.customer_wait.hints import HINT, deliver_hint
 from handlers.customer_wait.rows import Waits
 from handlers.deciding.calls import clear_calls
 from handlers.deciding.cancellations import SaleDelivery
 from handlers.deciding.decisions import Decisions
 from handlers.deciding.run import STEADY_SECONDS, Run
-from handlers.domain import aws, environment, wiring
-from handlers.domain.failures import as_cesta_error
-from handlers.domain.redaction import make_logger
-from handlers.domain.settings import required, time_scale
-from handlers.domain.table import Table
+from handlers.saga import wiring
+from handlers.saga.error_mapping import as_cesta_error
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -5,10 +5,10 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING, Any
 
-from handlers.domain import aws, environment
-from handlers.domain.redaction import make_logger
-from handlers.domain.settings import required
-from handlers.domain.table import Table, text
+from handlers.common import aws, environment
+from handlers.common.redaction import make_logger
+from handlers.common.settings import required
+from handlers.common.table import Table, text
 from handlers.events.relay import Relay
 
 if TYPE_CHECKING:

@@ -13,17 +13,14 @@ from dataclasses import asdict
 from typing import TYPE_CHECKING, Any, Final, TypeAlias, cast
 
 from handlers.cancellation.steps import sales
-from handlers.domain import aws, environment, wiring
-from handlers.domain.clock import iso
-from handlers.domain.errors import ErroInesperado
-from handlers.domain.event import UNKNOWN_ORDER
-from handlers.domain.executions import order_of_execution
-from handlers.domain.failures import as_cesta_error
-from handlers.domain.metrics import Metric, count_waiting, emit
-from handlers.domain.redaction import make_logger
-from handlers.domain.settings import required, time_scale
-from handlers.domain.table import Table
-from handlers.domain.waiting import GatewayList
+from handlers.common import aws, environment
+from handlers.common.clock import iso
+from handlers.common.metrics import Metric, count_waiting, emit
+from handlers.common.redaction import make_logger
+from handlers.common.settings import required, time_scale
+from handlers.common.table import Table
+from handlers.order.errors import ErroInesperado
+from handlers.order.waiting import GatewayList
 from handlers.outage.best_effort import best_effort
 from handlers.outage.limits import charge_wait_seconds
 from handlers.outage.marks import Marks
@@ -41,6 +38,10 @@ from handlers.reconciliation.decisions import GATEWAY_SOURCE, SCHEDULE_SOURCE, R
 from handlers.reconciliation.round import OrderOutcome, OrderReconciler
 from handlers.reconciliation.rows import ReconcilerRows
 from handlers.reconciliation.sales import SaleReconciler
+from handlers.saga import wiring
+from handlers.saga.error_mapping import as_cesta_error
+from handlers.saga.event import UNKNOWN_ORDER
+from handlers.saga.executions import order_of_execution
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

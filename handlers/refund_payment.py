@@ -8,25 +8,25 @@ from __future__ import annotations
 import time
 from typing import TYPE_CHECKING, TypedDict
 
-from handlers.domain import wiring
-from handlers.domain.claim import claim
-from handlers.domain.errors import ErroInesperado
-from handlers.domain.first_release import OLD_GATEWAY, require_nothing_owed
-from handlers.domain.gateway import DOUBT_WINDOW_SECONDS
-from handlers.domain.metrics import Metric, emit
-from handlers.domain.payments import MoneyState, undo_payment
-from handlers.domain.runtime import step
-from handlers.domain.settings import time_scale
-from handlers.domain.status import StepName
+from handlers.common.metrics import Metric, emit
+from handlers.common.settings import time_scale
+from handlers.order.claim import claim
+from handlers.order.errors import ErroInesperado
+from handlers.order.first_release import OLD_GATEWAY, require_nothing_owed
+from handlers.order.gateway import DOUBT_WINDOW_SECONDS
+from handlers.order.status import StepName
 from handlers.outage.payments import payment_may_wait
 from handlers.outage.steps import waiting_out_outages
+from handlers.payments.refunds import MoneyState, undo_payment
+from handlers.saga import wiring
+from handlers.saga.runtime import step
 
 if TYPE_CHECKING:
-    from handlers.domain.clock import Clock
-    from handlers.domain.event import StepEvent
-    from handlers.domain.gateways import Gateways
-    from handlers.domain.ledger import PaymentLedger
-    from handlers.domain.orders import Orders
+    from handlers.common.clock import Clock
+    from handlers.order.ledger import PaymentLedger
+    from handlers.order.orders import Orders
+    from handlers.payments.gateways import Gateways
+    from handlers.saga.event import StepEvent
 
 
 class UndoResult(TypedDict):

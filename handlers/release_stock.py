@@ -5,13 +5,13 @@ from __future__ import annotations
 import time
 from typing import TYPE_CHECKING, TypedDict
 
-from handlers.domain import wiring
-from handlers.domain.metrics import Metric, emit
-from handlers.domain.runtime import step
-from handlers.domain.status import StepName
+from handlers.common.metrics import Metric, emit
+from handlers.order.status import StepName
+from handlers.saga import wiring
+from handlers.saga.runtime import step
 
 if TYPE_CHECKING:
-    from handlers.domain.event import StepEvent
+    from handlers.saga.event import StepEvent
 
 
 class StockRelease(TypedDict):

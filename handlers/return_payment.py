@@ -5,24 +5,24 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, TypedDict
 
 from handlers.cancellation.steps import is_due, sale_of
-from handlers.domain import wiring
-from handlers.domain.errors import (
+from handlers.common.settings import time_scale
+from handlers.order.errors import (
     ErroInesperado,
     EstornoManualError,
 )
-from handlers.domain.first_release import OLD_GATEWAY
-from handlers.domain.gateway import DOUBT_WINDOW_SECONDS
-from handlers.domain.ledger import LedgerCharge, OrderPayment
-from handlers.domain.payments import MoneyState, undo_payment
-from handlers.domain.runtime import step
-from handlers.domain.settings import time_scale
-from handlers.domain.status import StepName
+from handlers.order.first_release import OLD_GATEWAY
+from handlers.order.gateway import DOUBT_WINDOW_SECONDS
+from handlers.order.ledger import LedgerCharge, OrderPayment
+from handlers.order.status import StepName
 from handlers.outage.payments import payment_may_wait
 from handlers.outage.steps import waiting_out_outages
+from handlers.payments.refunds import MoneyState, undo_payment
+from handlers.saga import wiring
+from handlers.saga.runtime import step
 
 if TYPE_CHECKING:
-    from handlers.domain.event import StepEvent
-    from handlers.domain.sale import Sale
+    from handlers.order.sale import Sale
+    from handlers.saga.event import StepEvent
 
 
 class Repaid(TypedDict):

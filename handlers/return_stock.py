@@ -5,12 +5,12 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, TypedDict
 
 from handlers.cancellation.steps import is_due, sale_of
-from handlers.domain import wiring
-from handlers.domain.runtime import step
-from handlers.domain.status import StepName
+from handlers.order.status import StepName
+from handlers.saga import wiring
+from handlers.saga.runtime import step
 
 if TYPE_CHECKING:
-    from handlers.domain.event import StepEvent
+    from handlers.saga.event import StepEvent
 
 
 class Returned(TypedDict):

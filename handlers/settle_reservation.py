@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, TypedDict
 
-from handlers.domain import wiring
-from handlers.domain.errors import ErroInesperado
-from handlers.domain.runtime import step
-from handlers.domain.status import Status, StepName
+from handlers.order.errors import ErroInesperado
+from handlers.order.status import Status, StepName
+from handlers.saga import wiring
+from handlers.saga.runtime import step
 
 if TYPE_CHECKING:
-    from handlers.domain.event import StepEvent
-    from handlers.domain.orders import Orders
-    from handlers.domain.reservations import Reservations
+    from handlers.order.orders import Orders
+    from handlers.saga.event import StepEvent
+    from handlers.stock.reservations import Reservations
 
 
 class Settlement(TypedDict):

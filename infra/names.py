@@ -9,8 +9,8 @@ import re
 from dataclasses import dataclass
 from typing import Final
 
-from handlers.domain import listing
-from handlers.domain.status import StepName
+from handlers.order import listing
+from handlers.order.status import StepName
 
 PROJECT: Final = "cesta"
 PROD: Final = "prod"
@@ -132,7 +132,7 @@ class Names:
         return f"{self.prefix}-saga-alertas"
 
     def machine(self, key: str) -> str:
-        """A state machine of `handlers.domain.sagas`."""
+        """A state machine of `handlers.saga.sagas`."""
         return f"{self.prefix}-saga-{key}"
 
     @property

@@ -9,10 +9,10 @@ import pulumi
 import pulumi_aws as aws
 from pulumi.runtime.config import CONFIG
 
-from handlers.domain.gateways import kind_of
-from handlers.domain.orders import LONGEST_WAIT_SECONDS
-from handlers.domain.sagas import CANCELLATION, MACHINES, ORDER
-from handlers.domain.wiring import ADAPTERS
+from handlers.order.orders import LONGEST_WAIT_SECONDS
+from handlers.payments.gateways import kind_of
+from handlers.saga.sagas import CANCELLATION, MACHINES, ORDER
+from handlers.saga.wiring import ADAPTERS
 from infra.components import zips
 from infra.components.access import bound_every_role, this_stack
 from infra.components.alarms import Alarms

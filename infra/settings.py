@@ -21,9 +21,9 @@ from pydantic.alias_generators import to_camel
 from pydantic_core import PydanticUndefined
 
 from handlers.customer_wait.limits import DEFAULT_WAIT_SECONDS, LONGEST_WAIT_SECONDS
-from handlers.domain.gateway import Method
-from handlers.domain.gateways import kind_of
-from handlers.domain.wiring import ADAPTERS
+from handlers.order.gateway import Method
+from handlers.payments.gateways import kind_of
+from handlers.saga.wiring import ADAPTERS
 from infra import INSTALLED, ROOT
 from infra.aliases import ALIASES, NoSuccessorError, successor
 from infra.names import LOCAL

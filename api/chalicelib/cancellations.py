@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING, Final
 from handlers.cancellation import rules
 from handlers.cancellation.messages import queue_message
 from handlers.cancellation.rules import CancelRequest, NotCancellableError, Obstacle
-from handlers.domain.metrics import Metric, emit
-from handlers.domain.sale import Cancellation, ReturnRequest, Sale
+from handlers.common.metrics import Metric, emit
+from handlers.order.sale import Cancellation, ReturnRequest, Sale
 
 from .logs import describe, logger
 from .problems import (
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
     from handlers.cancellation.sales import Sales
-    from handlers.domain.clock import Clock
+    from handlers.common.clock import Clock
 
 _PROBLEMS: Final[Mapping[Obstacle, Callable[[], ProblemError]]] = {
     Obstacle.BUSY: OrderBusyError,

@@ -5,19 +5,19 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING, Final
 
+from handlers.common import aws, environment, settings
 from handlers.customer_wait.hints import HINT
 from handlers.customer_wait.limits import MOST_UNPAID
 from handlers.customer_wait.quotas import Quotas
 from handlers.customer_wait.rows import Waits
-from handlers.domain import aws, environment, settings
-from handlers.domain.gateway import Method
-from handlers.domain.status import Status
+from handlers.order.gateway import Method
+from handlers.order.status import Status
 
 from .problems import TooManyUnpaidError, UnavailableError
 
 if TYPE_CHECKING:
-    from handlers.domain.clock import Clock
-    from handlers.domain.orders import Orders, OrderSummary
+    from handlers.common.clock import Clock
+    from handlers.order.orders import Orders, OrderSummary
 
 _WRITING_SECONDS: Final = 30
 """An order that was counted and is not there after so long never will be: its request has ended."""

@@ -15,7 +15,7 @@ from .problems import InvalidFieldsError
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
-    from handlers.domain.orders import Orders, StoredOrder
+    from handlers.order.orders import Orders, StoredOrder
 
 
 def accepted_before(

@@ -12,15 +12,15 @@ from typing import TYPE_CHECKING, Final
 
 from botocore.exceptions import ClientError
 
-from handlers.domain.aws import denial
-from handlers.domain.metrics import emit
-from handlers.domain.redaction import make_logger
-from handlers.domain.settings import SettingError
+from handlers.common.aws import denial
+from handlers.common.metrics import emit
+from handlers.common.redaction import make_logger
+from handlers.common.settings import SettingError
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from handlers.domain.metrics import Metric
+    from handlers.common.metrics import Metric
 
 logger: Final = make_logger()
 

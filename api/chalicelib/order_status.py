@@ -4,23 +4,23 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from handlers.domain.errors import (
+from handlers.order.errors import (
     EstoqueInsuficienteError,
     PagamentoExpiradoError,
     PrecoDivergenteError,
     SkuInexistenteError,
 )
-from handlers.domain.gateway import AMOUNT_TOO_LARGE, AMOUNT_TOO_SMALL, Method, RefundState, Refusal, Rejection
-from handlers.domain.ledger import ChargeState, returned_cents
-from handlers.domain.shipment import ShipmentState
-from handlers.domain.status import ENDED_WITHOUT_A_SALE, CustomerStage, Status
-from handlers.domain.waiting import Wait
+from handlers.order.gateway import AMOUNT_TOO_LARGE, AMOUNT_TOO_SMALL, Method, RefundState, Refusal, Rejection
+from handlers.order.ledger import ChargeState, returned_cents
+from handlers.order.shipment import ShipmentState
+from handlers.order.status import ENDED_WITHOUT_A_SALE, CustomerStage, Status
+from handlers.order.waiting import Wait
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from handlers.domain.orders import OrderSummary
-    from handlers.domain.sale import Sale
+    from handlers.order.orders import OrderSummary
+    from handlers.order.sale import Sale
 
 _BY_STAGE: Final[Mapping[CustomerStage, str]] = {
     CustomerStage.RECEBIDO: "Pedido recebido; estamos reservando o produto.",

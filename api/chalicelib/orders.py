@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from handlers.domain.clock import iso
-from handlers.domain.metrics import Metric, emit
-from handlers.domain.orders import Order, canonical_input
-from handlers.domain.status import Status
+from handlers.common.clock import iso
+from handlers.common.metrics import Metric, emit
+from handlers.order.orders import Order, canonical_input
+from handlers.order.status import Status
 
 from .customer_wait import count_unpaid
 from .logs import count_and_log, describe, logger
@@ -17,8 +17,8 @@ from .problems import ContentConflictError, UnavailableError
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from handlers.domain.clock import Clock
-    from handlers.domain.orders import Orders
+    from handlers.common.clock import Clock
+    from handlers.order.orders import Orders
 
     from .parsing import NewOrder
 

@@ -12,13 +12,13 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final, NamedTuple, NoReturn, cast
 
 from handlers.cancellation.rules import CancelRequest
-from handlers.domain.basket import MOST_LINES, OrderLine
-from handlers.domain.cards import has_card, has_token
-from handlers.domain.faults import FAULT
-from handlers.domain.gateway import Method
-from handlers.domain.orders import ORDER_ID
-from handlers.domain.sku import SKU, valid_sku
-from handlers.domain.status import StepName
+from handlers.common.cards import has_card, has_token
+from handlers.order.basket import MOST_LINES, OrderLine
+from handlers.order.gateway import Method
+from handlers.order.orders import ORDER_ID
+from handlers.order.sku import SKU, valid_sku
+from handlers.order.status import StepName
+from handlers.saga.fault_injection import FAULT
 
 from .problems import (
     BodyTooLargeError,
@@ -32,8 +32,8 @@ from .problems import (
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
-    from handlers.domain.basket import Lines
-    from handlers.domain.sale import Origin
+    from handlers.order.basket import Lines
+    from handlers.order.sale import Origin
 
 MAX_BODY_BYTES: Final = 8 * 1024
 """The longest basket has some 6 KB. Every text in a body is searched for card numbers, which takes its time."""

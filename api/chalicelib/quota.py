@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Final
 from .problems import TooManyRequestsError
 
 if TYPE_CHECKING:
-    from handlers.domain.clock import Clock
+    from handlers.common.clock import Clock
 
 ORDER_SECONDS: Final = 3.0
 """An order takes stock, a charge and some ten writes: 20 at once, then one in 3 seconds."""

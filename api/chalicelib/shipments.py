@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from handlers.domain.cards import has_card, has_token
-from handlers.domain.shipment import Shipment, ShipmentState
+from handlers.common.cards import has_card, has_token
+from handlers.order.shipment import Shipment, ShipmentState
 from handlers.warehouse.shipments import REPORTED
 
 from .problems import (
@@ -22,7 +22,7 @@ from .problems import (
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from handlers.domain.basket import Lines
+    from handlers.order.basket import Lines
     from handlers.warehouse.shipments import Shipments
 
 _TRACKING_CODE: Final = re.compile(r"[A-Za-z0-9][A-Za-z0-9 ._/-]{0,63}")

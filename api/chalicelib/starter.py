@@ -21,13 +21,13 @@ from typing import TYPE_CHECKING, Final
 from botocore.exceptions import ClientError
 
 from handlers.cancellation.messages import execution_input as cancellation_input
-from handlers.domain.aws import error_code
-from handlers.domain.executions import arn_of_execution, cancellation_name
-from handlers.domain.json_text import json_object
-from handlers.domain.metrics import Metric, emit
-from handlers.domain.orders import canonical_input
-from handlers.domain.status import Status
-from handlers.domain.table import MalformedItemError
+from handlers.common.aws import error_code
+from handlers.common.json_text import json_object
+from handlers.common.metrics import Metric, emit
+from handlers.common.table import MalformedItemError
+from handlers.order.orders import canonical_input
+from handlers.order.status import Status
+from handlers.saga.executions import arn_of_execution, cancellation_name
 
 from .logs import describe, logger, set_order
 from .parsing import is_order_id, read_json
@@ -40,8 +40,8 @@ if TYPE_CHECKING:
     from mypy_boto3_stepfunctions import SFNClient
 
     from handlers.cancellation.sales import Sales
-    from handlers.domain.orders import Orders, StoredOrder
     from handlers.express.lane import Lane
+    from handlers.order.orders import Orders, StoredOrder
     from handlers.outage.admission import Admission
 
 _THREADS: Final = 10

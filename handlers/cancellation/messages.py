@@ -5,13 +5,13 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING
 
-from handlers.domain.table import (
+from handlers.common.table import (
     submap,
     text,
 )
 
 if TYPE_CHECKING:
-    from handlers.domain.sale import Sale
+    from handlers.order.sale import Sale
 
 
 def queue_message(order_id: str, number: int) -> str:

@@ -8,16 +8,16 @@ from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from typing import TYPE_CHECKING, Final
 
-from handlers.domain.cases import SaleCause
-from handlers.domain.clock import from_iso, iso
-from handlers.domain.sale import Cancellation, Origin, ReturnRequest, Sale
-from handlers.domain.shipment import ShipmentState
-from handlers.domain.status import Status
+from handlers.common.clock import from_iso, iso
+from handlers.order.cases import SaleCause
+from handlers.order.sale import Cancellation, Origin, ReturnRequest, Sale
+from handlers.order.shipment import ShipmentState
+from handlers.order.status import Status
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from handlers.domain.basket import OrderLine
+    from handlers.order.basket import OrderLine
 
 WITHDRAWAL_SECONDS: Final = 7 * 24 * 3600
 """After delivery. Brazil's consumer code gives seven days to withdraw from a distance purchase."""

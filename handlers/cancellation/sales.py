@@ -5,21 +5,21 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING, Any
 
-from handlers.domain import row
-from handlers.domain.cases import SaleCause
-from handlers.domain.clock import Clock, iso
-from handlers.domain.expressions import Attribute, Change, Stored
-from handlers.domain.outbox import EventType, entry
-from handlers.domain.sale import SALE_ATTRIBUTES, Cancellation, ReturnRequest, Sale, sale_from
-from handlers.domain.shipment import ShipmentState
-from handlers.domain.status import Status
-from handlers.domain.table import (
+from handlers.common.clock import Clock, iso
+from handlers.common.expressions import Attribute, Change, Stored
+from handlers.common.table import (
     Item,
     Table,
     n,
     s,
     submaps,
 )
+from handlers.order import row
+from handlers.order.cases import SaleCause
+from handlers.order.outbox import EventType, entry
+from handlers.order.sale import SALE_ATTRIBUTES, Cancellation, ReturnRequest, Sale, sale_from
+from handlers.order.shipment import ShipmentState
+from handlers.order.status import Status
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

@@ -5,15 +5,16 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from handlers.cancellation.sales import Sales
-from handlers.domain import aws, environment, wiring
-from handlers.domain.errors import (
+from handlers.common import aws, environment
+from handlers.common.settings import required
+from handlers.order.errors import (
     ErroInesperado,
 )
-from handlers.domain.settings import required
+from handlers.saga import wiring
 
 if TYPE_CHECKING:
-    from handlers.domain.event import StepEvent
-    from handlers.domain.sale import Sale
+    from handlers.order.sale import Sale
+    from handlers.saga.event import StepEvent
 
 
 def sales() -> Sales:

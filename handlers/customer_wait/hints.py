@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
+from handlers.common.settings import time_scale
 from handlers.customer_wait.limits import HINT_GAP_SECONDS
 from handlers.customer_wait.rows import HINT_SECONDS
-from handlers.domain.settings import time_scale
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
+    from handlers.common.clock import Clock
     from handlers.customer_wait.rows import Waits
-    from handlers.domain.clock import Clock
-    from handlers.domain.executions import Executions
+    from handlers.saga.executions import Executions
 
 HINT: Final = "acordar"
 """The field of the decider's event that names the order."""

@@ -5,16 +5,16 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING, Final
 
+from handlers.common.table import Table, n, optional_text, s
 from handlers.customer_wait.limits import LOOKS_PER_SECOND
-from handlers.domain.orders import LONGEST_WAIT_SECONDS
-from handlers.domain.table import Table, n, optional_text, s
+from handlers.order.orders import LONGEST_WAIT_SECONDS
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from mypy_boto3_dynamodb import DynamoDBClient
 
-    from handlers.domain.clock import Clock
+    from handlers.common.clock import Clock
 
 _KEPT_SECONDS: Final = 2 * LONGEST_WAIT_SECONDS
 

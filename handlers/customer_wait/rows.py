@@ -8,20 +8,20 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final
 
-from handlers.domain import row
-from handlers.domain.clock import from_iso, iso
-from handlers.domain.gateway import Method
-from handlers.domain.outbox import EventType, entry
-from handlers.domain.status import Status
-from handlers.domain.table import Table, integer, optional_text, submap, text
-from handlers.domain.waiting import CUSTOMER_LIST
+from handlers.common.clock import from_iso, iso
+from handlers.common.table import Table, integer, optional_text, submap, text
+from handlers.order import row
+from handlers.order.gateway import Method
+from handlers.order.outbox import EventType, entry
+from handlers.order.status import Status
+from handlers.order.waiting import CUSTOMER_LIST
 
 if TYPE_CHECKING:
     from mypy_boto3_dynamodb import DynamoDBClient
 
-    from handlers.domain.clock import Clock
-    from handlers.domain.expressions import Value
-    from handlers.domain.gateway import CustomerAction
+    from handlers.common.clock import Clock
+    from handlers.common.expressions import Value
+    from handlers.order.gateway import CustomerAction
 
 HINT_SECONDS: Final = 12
 """How long whoever wrote a hint tries to deliver it. Further hints meanwhile need nothing of their own."""

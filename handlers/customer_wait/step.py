@@ -5,11 +5,12 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, cast
 
+from handlers.common import aws, environment
+from handlers.common.settings import required, seconds, time_scale
 from handlers.customer_wait import limits
 from handlers.customer_wait.quotas import Quotas
 from handlers.customer_wait.rows import Looks, Waits
-from handlers.domain import aws, environment, wiring
-from handlers.domain.errors import (
+from handlers.order.errors import (
     AguardandoClienteError,
     CobrancaIndefinidaError,
     ConflitoTransitorioError,
@@ -17,16 +18,16 @@ from handlers.domain.errors import (
     PagamentoExpiradoError,
     TransientError,
 )
-from handlers.domain.gateway import DOUBT_WINDOW_SECONDS, Method, PaymentState, WaitsForCustomer
-from handlers.domain.gateways import unchanged
-from handlers.domain.runtime import logger
-from handlers.domain.settings import required, seconds, time_scale
+from handlers.order.gateway import DOUBT_WINDOW_SECONDS, Method, PaymentState, WaitsForCustomer
 from handlers.outage.best_effort import best_effort
+from handlers.payments.gateways import unchanged
+from handlers.saga import wiring
+from handlers.saga.runtime import logger
 
 if TYPE_CHECKING:
-    from handlers.domain.clock import Clock
-    from handlers.domain.gateway import CustomerAction, Payment, PaymentGateway
-    from handlers.domain.ledger import LedgerCharge, OrderToCharge, PaymentLedger
+    from handlers.common.clock import Clock
+    from handlers.order.gateway import CustomerAction, Payment, PaymentGateway
+    from handlers.order.ledger import LedgerCharge, OrderToCharge, PaymentLedger
     from handlers.outage.breaker import Breaker
 
 

@@ -4,18 +4,18 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from handlers.domain.cases import CASES_INDEX, CaseList
-from handlers.domain.clock import iso
-from handlers.domain.json_text import json_object
-from handlers.domain.orders import ORDER_ID
+from handlers.common.clock import iso
+from handlers.common.json_text import json_object
+from handlers.order.cases import CASES_INDEX, CaseList
+from handlers.order.orders import ORDER_ID
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from mypy_boto3_sqs import SQSClient
 
-    from handlers.domain.clock import Clock
-    from handlers.domain.table import Table
+    from handlers.common.clock import Clock
+    from handlers.common.table import Table
 
 
 def called_about(body: Mapping[str, Any]) -> str | None:

@@ -9,14 +9,14 @@ from typing import TYPE_CHECKING, Final
 
 from handlers.cancellation import rules
 from handlers.cancellation.messages import execution_input
-from handlers.deciding.decisions import Choice, Decision, Entry, Progress
-from handlers.deciding.delivery import Delivery
-from handlers.domain.cases import SaleCause
-from handlers.domain.json_text import json_object
-from handlers.domain.sale import Cancellation, Origin, Sale
-from handlers.domain.table import (
+from handlers.common.json_text import json_object
+from handlers.common.table import (
     optional_text,
 )
+from handlers.deciding.decisions import Choice, Decision, Entry, Progress
+from handlers.deciding.delivery import Delivery
+from handlers.order.cases import SaleCause
+from handlers.order.sale import Cancellation, Origin, Sale
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -7,15 +7,15 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from handlers.domain.clock import iso
-from handlers.domain.table import Table, integer, n, optional_integer, optional_text, s, text
+from handlers.common.clock import iso
+from handlers.common.table import Table, integer, n, optional_integer, optional_text, s, text
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from mypy_boto3_dynamodb import DynamoDBClient
 
-    from handlers.domain.table import Item
+    from handlers.common.table import Item
 
 DECISIONS_INDEX: Final = "situacoes"
 """Hash key ``situacao``, sort key ``criadaEm``."""

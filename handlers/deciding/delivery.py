@@ -9,24 +9,24 @@ import json
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Final
 
+from handlers.common.clock import iso
+from handlers.common.json_text import json_object
+from handlers.common.table import optional_text, text
 from handlers.deciding.decisions import Choice, Progress
-from handlers.domain.cases import CASE_MARKS, CaseList
-from handlers.domain.clock import iso
-from handlers.domain.executions import number_of
-from handlers.domain.json_text import json_object
-from handlers.domain.orders import POSTED_ATTRIBUTES, canonical_input, order_from
-from handlers.domain.paid import RELEASE_ATTRIBUTES, release_of
-from handlers.domain.row import ASKED_AT, LEAVE_LIST, LIST, PAID_AT, SETTLEMENT
-from handlers.domain.status import Status
-from handlers.domain.table import optional_text, text
+from handlers.order.cases import CASE_MARKS, CaseList
+from handlers.order.orders import POSTED_ATTRIBUTES, canonical_input, order_from
+from handlers.order.paid import RELEASE_ATTRIBUTES, release_of
+from handlers.order.row import ASKED_AT, LEAVE_LIST, LIST, PAID_AT, SETTLEMENT
+from handlers.order.status import Status
+from handlers.saga.executions import number_of
 
 if TYPE_CHECKING:
+    from handlers.common.clock import Clock
+    from handlers.common.table import Item, Table
     from handlers.deciding.decisions import Decision, Entry
-    from handlers.domain.clock import Clock
-    from handlers.domain.executions import Execution, Executions
-    from handlers.domain.reservations import Reservations
-    from handlers.domain.stock import Stock
-    from handlers.domain.table import Item, Table
+    from handlers.saga.executions import Execution, Executions
+    from handlers.stock.balances import Stock
+    from handlers.stock.reservations import Reservations
 
 _ATTRIBUTES: Final = (
     *POSTED_ATTRIBUTES,

@@ -6,18 +6,18 @@ from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Final
 
+from handlers.common.clock import iso
 from handlers.deciding.decisions import Progress
-from handlers.domain.clock import iso
-from handlers.domain.errors import ErroInesperado
+from handlers.order.errors import ErroInesperado
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
 
+    from handlers.common.clock import Clock
     from handlers.deciding.decisions import Decision, Decisions, Entry
     from handlers.deciding.delivery import Delivery
-    from handlers.domain.clock import Clock
-    from handlers.domain.gateways import Gateways
-    from handlers.domain.ledger import PaymentLedger
+    from handlers.order.ledger import PaymentLedger
+    from handlers.payments.gateways import Gateways
 
 TIMEOUT_SECONDS: Final = 110
 """Long enough to see the gateway answer for a minute, and over before the schedule's second call from now."""

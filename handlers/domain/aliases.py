@@ -1,13 +1,14 @@
 """The Python names that the first release's docs import, beside today's. New code does not use them.
 
-They are set when their module is imported, so editors and the type checker do not offer them. That release's commands
-and settings are in `infra.aliases`, which the functions' zips do not hold.
+They are set when their module is imported by its old path, so the type checker does not offer them. That release's
+commands and settings are in `infra.aliases`, which the functions' zips do not hold.
 """
 
 from __future__ import annotations
 
 import sys
 from functools import wraps
+from importlib import import_module
 from operator import attrgetter
 from types import FunctionType
 from typing import Any, Final
@@ -62,22 +63,30 @@ NAMES: Final[dict[str, dict[str, str | None]]] = {
 _KEYWORDS: Final = {"pedido_id": "order_id", "pedidos": "orders", "tabela": "table", "agora": "now"}
 
 
-def add_aliases(module_name: str) -> None:
-    """Give a module its old names. It calls this in its last line."""
-    module, names = sys.modules[module_name], NAMES[module_name.rpartition(".")[2]]
+_GIVES_OUT: Final = {"wiring": ("orders", "ledger"), "runtime": ("event", "status")}
+"""A step may use the old names of an object whose module it never imports."""
 
-    def missing(name: str) -> None:
-        if name in names:
-            raise ImportError(f"{module_name}.{name} of the first release has no successor: see docs/upgrading.md")
-        raise AttributeError(f"module {module_name!r} has no attribute {name!r}")
 
+def add_aliases(old_path: str) -> None:
+    """Give a module its old names, when it is imported by its old path."""
+    package, _, short = old_path.rpartition(".")
+    module, names = sys.modules[old_path], NAMES.get(short, {})
+
+    def missing(name: str) -> object:
+        if name not in names:
+            raise AttributeError(f"module {old_path!r} has no attribute {name!r}")
+        if (new := names[name]) is None:
+            raise ImportError(f"{old_path}.{name} of the first release has no successor: see docs/upgrading.md")
+        return _alias(module, new)
+
+    vars(module)["__getattr__"] = missing
     for path, new in names.items():
-        if new is None:
-            vars(module)["__getattr__"] = missing
-        else:
-            class_name, _, old = path.rpartition(".")
-            owner = getattr(module, class_name) if class_name else module
+        class_name, _, old = path.rpartition(".")
+        if class_name and new is not None:
+            owner = getattr(module, class_name)
             setattr(owner, old, _alias(owner, new))
+    for other in _GIVES_OUT.get(short, ()):
+        import_module(f"{package}.{other}")
 
 
 def _alias(owner: object, name: str) -> object:

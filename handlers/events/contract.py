@@ -5,15 +5,15 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from handlers.domain.basket import lines_from
-from handlers.domain.outbox import EventType, entries
-from handlers.domain.status import Status
-from handlers.domain.table import integer, member, optional_text, text
+from handlers.common.table import integer, member, optional_text, text
+from handlers.order.basket import lines_from
+from handlers.order.outbox import EventType, entries
+from handlers.order.status import Status
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-    from handlers.domain.table import Item
+    from handlers.common.table import Item
 
 SOURCE: Final = "cesta.pedidos"
 

@@ -5,20 +5,20 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from handlers.domain.first_release import UnmigratedRowError
-from handlers.domain.outbox import entries, status_entry
-from handlers.domain.paid import is_announced
-from handlers.domain.row import EVENTS, PUBLISHED, STATUS
-from handlers.domain.status import Status
-from handlers.domain.table import MalformedItemError, member, optional_integer, optional_text, text
+from handlers.common.table import MalformedItemError, member, optional_integer, optional_text, text
 from handlers.events.contract import SOURCE, Event, events_of
+from handlers.order.first_release import UnmigratedRowError
+from handlers.order.outbox import entries, status_entry
+from handlers.order.paid import is_announced
+from handlers.order.row import EVENTS, PUBLISHED, STATUS
+from handlers.order.status import Status
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Sequence
 
     from mypy_boto3_events import EventBridgeClient
 
-    from handlers.domain.table import Item, Table
+    from handlers.common.table import Item, Table
 
 MOST_ORDERS: Final = 100
 """In one call of the publisher: what BatchGetItem takes."""

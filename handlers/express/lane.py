@@ -8,15 +8,15 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from handlers.domain.clock import iso
-from handlers.domain.row import EXPRESS_AT, LIST, MAY_GO_EXPRESS, RESENT, STATUS
-from handlers.domain.status import Status
-from handlers.domain.table import Table, s
+from handlers.common.clock import iso
+from handlers.common.table import Table, s
+from handlers.order.row import EXPRESS_AT, LIST, MAY_GO_EXPRESS, RESENT, STATUS
+from handlers.order.status import Status
 
 if TYPE_CHECKING:
     from mypy_boto3_dynamodb import DynamoDBClient
 
-    from handlers.domain.clock import Clock
+    from handlers.common.clock import Clock
 
 _UNSTARTED = MAY_GO_EXPRESS.exists & STATUS.equals(Status.RECEBIDO)
 

@@ -6,20 +6,21 @@ from dataclasses import asdict
 from functools import wraps
 from typing import TYPE_CHECKING, cast
 
-from handlers.domain import environment, wiring
-from handlers.domain.errors import ErroInesperado
-from handlers.domain.event import UNKNOWN_ORDER
-from handlers.domain.failures import as_cesta_error
-from handlers.domain.gateways import kind_of
-from handlers.domain.settings import required
-from handlers.domain.stripe import Stripe
+from handlers.common import environment
+from handlers.common.settings import required
 from handlers.key_check.report import SOURCE, ChecksKeys
 from handlers.key_check.stripe import StripeKeys
+from handlers.order.errors import ErroInesperado
+from handlers.payments.gateways import kind_of
+from handlers.payments.stripe import Stripe
+from handlers.saga import wiring
+from handlers.saga.error_mapping import as_cesta_error
+from handlers.saga.event import UNKNOWN_ORDER
 
 if TYPE_CHECKING:
     from aws_lambda_powertools.utilities.typing import LambdaContext
 
-    from handlers.domain.runtime import Handler, Result
+    from handlers.saga.runtime import Handler, Result
 
 
 def reports_keys(step: Handler) -> Handler:

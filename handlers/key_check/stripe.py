@@ -10,12 +10,12 @@ import urllib3
 from botocore.exceptions import ClientError
 from urllib3.exceptions import HTTPError
 
-from handlers.domain.aws import denial, error_code
-from handlers.domain.credentials import CHARGE, LOOK_UP, REFUND, InvalidCredentialError
-from handlers.domain.gateway import ANSWER_SECONDS, CONNECT_SECONDS
-from handlers.domain.stripe import VERSION, Stripe
-from handlers.domain.stripe_answers import Answer, json_body
+from handlers.common.aws import denial, error_code
 from handlers.key_check.report import KeyMode, KeyReport, KeyState
+from handlers.order.gateway import ANSWER_SECONDS, CONNECT_SECONDS
+from handlers.payments.credentials import CHARGE, LOOK_UP, REFUND, InvalidCredentialError
+from handlers.payments.stripe import VERSION, Stripe
+from handlers.payments.stripe_answers import Answer, json_body
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

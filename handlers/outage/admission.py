@@ -8,11 +8,11 @@ from dataclasses import dataclass, field
 from functools import cache
 from typing import TYPE_CHECKING, Final
 
-from handlers.domain import aws, environment
-from handlers.domain.basket import is_test_order
-from handlers.domain.clock import from_iso
-from handlers.domain.settings import required, time_scale
-from handlers.domain.waiting import GatewayList
+from handlers.common import aws, environment
+from handlers.common.clock import from_iso
+from handlers.common.settings import required, time_scale
+from handlers.order.basket import is_test_order
+from handlers.order.waiting import GatewayList
 from handlers.outage.best_effort import best_effort
 from handlers.outage.circuits import Circuits
 from handlers.outage.limits import MOST_WAITING, charge_wait_seconds
@@ -21,8 +21,8 @@ from handlers.outage.marks import Marks
 if TYPE_CHECKING:
     from aws_lambda_powertools import Logger
 
-    from handlers.domain.clock import Clock
-    from handlers.domain.orders import Order
+    from handlers.common.clock import Clock
+    from handlers.order.orders import Order
 
 _COUNT_SECONDS: Final = 5
 

@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING
 
 from botocore.exceptions import BotoCoreError, ClientError
 
-from handlers.domain.event import UNKNOWN_ORDER
-from handlers.domain.failures import as_cesta_error
-from handlers.domain.table import MalformedItemError
+from handlers.common.table import MalformedItemError
+from handlers.saga.error_mapping import as_cesta_error
+from handlers.saga.event import UNKNOWN_ORDER
 
 if TYPE_CHECKING:
     from collections.abc import Generator

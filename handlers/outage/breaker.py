@@ -8,20 +8,21 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final
 
-from handlers.domain import aws, environment, wiring
-from handlers.domain.errors import GatewayForaDoArError
-from handlers.domain.gateway import PaymentState
-from handlers.domain.runtime import logger
-from handlers.domain.settings import required, time_scale
+from handlers.common import aws, environment
+from handlers.common.settings import required, time_scale
+from handlers.order.errors import GatewayForaDoArError
+from handlers.order.gateway import PaymentState
 from handlers.outage.best_effort import best_effort
 from handlers.outage.circuits import FORGET_SECONDS, TURN_SECONDS, Circuit, Circuits, Turn
 from handlers.outage.steps import charge_may_wait, takes_part
+from handlers.saga import wiring
+from handlers.saga.runtime import logger
 
 if TYPE_CHECKING:
-    from handlers.domain.clock import Clock
-    from handlers.domain.event import StepEvent
-    from handlers.domain.gateway import Payment
-    from handlers.domain.ledger import LedgerCharge
+    from handlers.common.clock import Clock
+    from handlers.order.gateway import Payment
+    from handlers.order.ledger import LedgerCharge
+    from handlers.saga.event import StepEvent
 
 _BANK_ANSWERED: Final = (PaymentState.HELD, PaymentState.TAKEN, PaymentState.REFUSED, PaymentState.AWAITING_CUSTOMER)
 _LONGEST_REST: Final = FORGET_SECONDS - 15 * 60

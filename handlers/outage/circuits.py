@@ -6,13 +6,13 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import TYPE_CHECKING, Final
 
-from handlers.domain.clock import from_iso, iso
-from handlers.domain.table import Table, optional_text, s
+from handlers.common.clock import from_iso, iso
+from handlers.common.table import Table, optional_text, s
 
 if TYPE_CHECKING:
     from mypy_boto3_dynamodb import DynamoDBClient
 
-    from handlers.domain.clock import Clock
+    from handlers.common.clock import Clock
 
 FAILURES_TO_OPEN: Final = 5
 """Different orders in a row. If a tenth of all cards fail, that happens once in 100,000 orders."""

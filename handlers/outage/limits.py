@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Final
 
-from handlers.domain import environment
-from handlers.domain.settings import optional, seconds, time_scale
+from handlers.common import environment
+from handlers.common.settings import optional, seconds, time_scale
 
 MOST_WAITING: Final = 500
 """Orders that wait inside their executions. They call the gateway 3.3 times a second, and Stripe takes 25."""

@@ -5,11 +5,11 @@ from __future__ import annotations
 from itertools import islice
 from typing import TYPE_CHECKING, Final
 
-from handlers.domain.cases import CASES_INDEX
-from handlers.domain.clock import from_iso, iso
-from handlers.domain.row import CANCELLING, LIST, PENDING_SINCE
-from handlers.domain.table import Table, optional_text
-from handlers.domain.waiting import CUSTOMER_LIST, GatewayList
+from handlers.common.clock import from_iso, iso
+from handlers.common.table import Table, optional_text
+from handlers.order.cases import CASES_INDEX
+from handlers.order.row import CANCELLING, LIST, PENDING_SINCE
+from handlers.order.waiting import CUSTOMER_LIST, GatewayList
 from handlers.outage.limits import MOST_WAITING
 
 if TYPE_CHECKING:

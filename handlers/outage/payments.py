@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from handlers.domain.settings import time_scale
+from handlers.common.settings import time_scale
 from handlers.outage.limits import PAYMENT_WAIT_SECONDS
 from handlers.outage.steps import marks, within
 
 if TYPE_CHECKING:
-    from handlers.domain.event import StepEvent
+    from handlers.saga.event import StepEvent
 
 
 def payment_may_wait(event: StepEvent) -> bool:

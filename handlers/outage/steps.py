@@ -10,21 +10,22 @@ from typing import TYPE_CHECKING, Final
 
 from botocore.exceptions import ClientError
 
-from handlers.domain import aws, environment, wiring
-from handlers.domain.basket import is_test_order
-from handlers.domain.credentials import LOOK_UP
-from handlers.domain.errors import GatewayForaDoArError, GatewayIndisponivelError
-from handlers.domain.metrics import count_waiting
-from handlers.domain.runtime import logger
-from handlers.domain.settings import required
+from handlers.common import aws, environment
+from handlers.common.metrics import count_waiting
+from handlers.common.settings import required
+from handlers.order.basket import is_test_order
+from handlers.order.errors import GatewayForaDoArError, GatewayIndisponivelError
 from handlers.outage.best_effort import best_effort
 from handlers.outage.limits import MOST_ATTEMPTS, charge_wait_seconds
 from handlers.outage.marks import Marks
+from handlers.payments.credentials import LOOK_UP
+from handlers.saga import wiring
+from handlers.saga.runtime import logger
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator
 
-    from handlers.domain.event import StepEvent
+    from handlers.saga.event import StepEvent
 
 _QUIET_ATTEMPTS: Final = 5
 """They take about a minute. A shorter outage wakes nobody."""

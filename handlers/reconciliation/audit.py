@@ -16,21 +16,21 @@ from enum import StrEnum
 from itertools import islice
 from typing import TYPE_CHECKING, Final, TypeVar
 
-from handlers.domain.clock import iso
-from handlers.domain.errors import ErroInesperado
-from handlers.domain.gateway import ListsByTime, PaymentState
-from handlers.domain.ledger import PAYMENT_ATTRIBUTES, ChargeState, charge_from, refunds_from, returned_cents
-from handlers.domain.listing import TIME_INDEX
-from handlers.domain.status import FINAL, Status
-from handlers.domain.table import MalformedItemError
+from handlers.common.clock import iso
+from handlers.common.table import MalformedItemError
+from handlers.order.errors import ErroInesperado
+from handlers.order.gateway import ListsByTime, PaymentState
+from handlers.order.ledger import PAYMENT_ATTRIBUTES, ChargeState, charge_from, refunds_from, returned_cents
+from handlers.order.listing import TIME_INDEX
+from handlers.order.status import FINAL, Status
 from handlers.reconciliation.rows import CASE_ORIGIN
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Sequence
 
-    from handlers.domain.gateway import ListedPayment, PaymentGateway, PaymentRef
-    from handlers.domain.gateways import Gateways
-    from handlers.domain.table import Item, Table
+    from handlers.common.table import Item, Table
+    from handlers.order.gateway import ListedPayment, PaymentGateway, PaymentRef
+    from handlers.payments.gateways import Gateways
 
 T = TypeVar("T")
 

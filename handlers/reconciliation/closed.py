@@ -9,22 +9,22 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from handlers.domain.clock import from_iso
-from handlers.domain.errors import ErroInesperado, GatewayIndisponivelError
-from handlers.domain.first_release import OLD_GATEWAY
-from handlers.domain.gateway import PaymentState, RefundState
-from handlers.domain.ledger import ChargeState
-from handlers.domain.payments import record_refunds
+from handlers.common.clock import from_iso
+from handlers.order.errors import ErroInesperado, GatewayIndisponivelError
+from handlers.order.first_release import OLD_GATEWAY
+from handlers.order.gateway import PaymentState, RefundState
+from handlers.order.ledger import ChargeState
+from handlers.payments.refunds import record_refunds
 from handlers.reconciliation.decisions import keeps_money, left_open
 from handlers.reconciliation.rows import CaseReason
 
 if TYPE_CHECKING:
-    from handlers.domain.gateway import PaymentGateway
-    from handlers.domain.gateways import Gateways
-    from handlers.domain.ledger import LedgerCharge, PaymentLedger
-    from handlers.domain.reservations import Reservations
+    from handlers.order.gateway import PaymentGateway
+    from handlers.order.ledger import LedgerCharge, PaymentLedger
+    from handlers.payments.gateways import Gateways
     from handlers.reconciliation.decisions import ReconcilerTiming
     from handlers.reconciliation.rows import ReconcilerRow
+    from handlers.stock.reservations import Reservations
 
 _SETTLING_SECONDS: Final = 60
 REFUND_LOOKS: Final = (1, 7, 30)

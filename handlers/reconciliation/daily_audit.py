@@ -11,16 +11,16 @@ from contextlib import suppress
 from dataclasses import asdict, dataclass, replace
 from typing import TYPE_CHECKING, Final
 
-from handlers.domain.errors import ConflitoTransitorioError, ErroInesperado, GatewayIndisponivelError
-from handlers.domain.event import UNKNOWN_ORDER
-from handlers.domain.table import n, s, text
+from handlers.common.table import n, s, text
+from handlers.order.errors import ConflitoTransitorioError, ErroInesperado, GatewayIndisponivelError
 from handlers.reconciliation.audit import Difference, Position, TooManyPaymentsError
+from handlers.saga.event import UNKNOWN_ORDER
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from handlers.domain.clock import Clock
-    from handlers.domain.table import Table
+    from handlers.common.clock import Clock
+    from handlers.common.table import Table
     from handlers.reconciliation.audit import Audit
 
 _KEY: Final = "diaria"

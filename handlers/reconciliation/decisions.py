@@ -11,18 +11,18 @@ from dataclasses import dataclass
 from enum import Enum, auto
 from typing import TYPE_CHECKING, Final
 
-from handlers.domain.clock import from_iso
-from handlers.domain.executions import case_key
-from handlers.domain.ledger import ChargeState
-from handlers.domain.reservations import ReservationState
-from handlers.domain.status import FINAL, Status
-from handlers.domain.waiting import Wait
+from handlers.common.clock import from_iso
+from handlers.order.ledger import ChargeState
+from handlers.order.status import FINAL, Status
+from handlers.order.waiting import Wait
 from handlers.reconciliation.rows import CASE_ORIGIN, CaseReason
+from handlers.saga.executions import case_key
+from handlers.stock.reservations import ReservationState
 
 if TYPE_CHECKING:
-    from handlers.domain.executions import Execution
-    from handlers.domain.reservations import Reservation
     from handlers.reconciliation.rows import HumanCase, ReconcilerRow
+    from handlers.saga.executions import Execution
+    from handlers.stock.reservations import Reservation
 
 SCHEDULE_SOURCE: Final = "aws.events"
 """Source of the scheduled event that starts a round."""

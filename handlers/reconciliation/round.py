@@ -12,11 +12,10 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import TYPE_CHECKING, Final
 
-from handlers.domain.errors import ErroInesperado, GatewayIndisponivelError, TransientError
-from handlers.domain.executions import case_key
-from handlers.domain.metrics import Metric
-from handlers.domain.orders import canonical_input
-from handlers.domain.status import ENDED_WITHOUT_A_SALE, Status
+from handlers.common.metrics import Metric
+from handlers.order.errors import ErroInesperado, GatewayIndisponivelError, TransientError
+from handlers.order.orders import canonical_input
+from handlers.order.status import ENDED_WITHOUT_A_SALE, Status
 from handlers.outage.limits import MOST_WAITING
 from handlers.reconciliation.decisions import (
     Act,
@@ -30,17 +29,18 @@ from handlers.reconciliation.decisions import (
     waiting_since,
 )
 from handlers.reconciliation.rows import CaseReason, OrderIndex
+from handlers.saga.executions import case_key
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
-    from handlers.domain.clock import Clock
-    from handlers.domain.executions import Execution, Executions
-    from handlers.domain.orders import Orders
-    from handlers.domain.reservations import Reservations
+    from handlers.common.clock import Clock
+    from handlers.order.orders import Orders
     from handlers.reconciliation.closed import ClosedOrderCheck
     from handlers.reconciliation.decisions import ReconcilerTiming
     from handlers.reconciliation.rows import ReconcilerRow, ReconcilerRows
+    from handlers.saga.executions import Execution, Executions
+    from handlers.stock.reservations import Reservations
 
 MOST_ORDERS: Final = 500
 """Roughly how many orders one round looks at. The others take turns in the next rounds."""

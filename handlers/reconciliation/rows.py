@@ -10,13 +10,14 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import TYPE_CHECKING, Final
 
-from handlers.domain.cases import CaseList, SaleCause
-from handlers.domain.clock import from_iso, iso
-from handlers.domain.expressions import Stored
-from handlers.domain.ledger import LedgerCharge, charge_from, refunds_from
-from handlers.domain.orders import POSTED_ATTRIBUTES, Order, order_from
-from handlers.domain.outbox import status_entry
-from handlers.domain.row import (
+from handlers.common.clock import from_iso, iso
+from handlers.common.expressions import Stored
+from handlers.common.table import Table, integer, member, n, optional_integer, optional_text, s, submap, text
+from handlers.order.cases import CaseList, SaleCause
+from handlers.order.ledger import LedgerCharge, charge_from, refunds_from
+from handlers.order.orders import POSTED_ATTRIBUTES, Order, order_from
+from handlers.order.outbox import status_entry
+from handlers.order.row import (
     ASKED_AT,
     CASE,
     CASE_TOKEN,
@@ -30,18 +31,17 @@ from handlers.domain.row import (
     STATUS,
     UPDATED_AT,
 )
-from handlers.domain.status import FINAL, RECONCILER_TRANSITIONS, TRANSITIONS, Status
-from handlers.domain.table import Table, integer, member, n, optional_integer, optional_text, s, submap, text
-from handlers.domain.waiting import Wait, waits_for
+from handlers.order.status import FINAL, RECONCILER_TRANSITIONS, TRANSITIONS, Status
+from handlers.order.waiting import Wait, waits_for
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from mypy_boto3_dynamodb import DynamoDBClient
 
-    from handlers.domain.clock import Clock
-    from handlers.domain.gateway import Refund
-    from handlers.domain.table import Item
+    from handlers.common.clock import Clock
+    from handlers.common.table import Item
+    from handlers.order.gateway import Refund
 
 RECONCILER_ATTRIBUTES: Final = (
     *POSTED_ATTRIBUTES,

@@ -6,23 +6,23 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from handlers.cancellation.messages import queue_message
-from handlers.domain.cases import SaleCause
-from handlers.domain.clock import from_iso
-from handlers.domain.errors import (
+from handlers.common.clock import from_iso
+from handlers.order.cases import SaleCause
+from handlers.order.errors import (
     ErroInesperado,
     GatewayIndisponivelError,
 )
-from handlers.domain.executions import Execution, case_key
-from handlers.domain.gateway import RefundState
-from handlers.domain.waiting import Wait
+from handlers.order.gateway import RefundState
+from handlers.order.waiting import Wait
 from handlers.reconciliation.closed import REFUND_LOOKS
 from handlers.reconciliation.decisions import message_due
 from handlers.reconciliation.round import OrderOutcome, OrderReconciler, RoundResult
 from handlers.reconciliation.rows import CaseReason, ReconcilerRow
+from handlers.saga.executions import Execution, case_key
 
 if TYPE_CHECKING:
     from handlers.cancellation.sales import Sales
-    from handlers.domain.sale import Sale
+    from handlers.order.sale import Sale
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -5,21 +5,21 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
-from handlers.domain.clock import iso
-from handlers.domain.outbox import EventType, entry
-from handlers.domain.row import EVENTS, SHIPMENT
-from handlers.domain.sale import SALE_ATTRIBUTES, sale_from
-from handlers.domain.shipment import Shipment, ShipmentState
-from handlers.domain.status import Status
-from handlers.domain.table import Table
+from handlers.common.clock import iso
+from handlers.common.table import Table
+from handlers.order.outbox import EventType, entry
+from handlers.order.row import EVENTS, SHIPMENT
+from handlers.order.sale import SALE_ATTRIBUTES, sale_from
+from handlers.order.shipment import Shipment, ShipmentState
+from handlers.order.status import Status
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from mypy_boto3_dynamodb import DynamoDBClient
 
-    from handlers.domain.basket import Lines
-    from handlers.domain.clock import Clock
+    from handlers.common.clock import Clock
+    from handlers.order.basket import Lines
 
 REPORTED: Final[Mapping[ShipmentState, EventType]] = {
     ShipmentState.PACKING: EventType.PACKING,

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from handlers.domain.status import Status, StepName
+from handlers.order.status import Status, StepName
 from infra.acceptance import cancelling
 from infra.acceptance.customer import challenge_passed, pix_abandoned, pix_paid
 from infra.acceptance.minimal import without_a_saga
@@ -18,8 +18,8 @@ if TYPE_CHECKING:
     from collections.abc import Callable
 
     from infra.acceptance.workbench import Workbench
-    from infra.ops.facts import GatewayPayment, OrderRow
-    from infra.ops.history import Execution
+    from infra.ops.orders.facts import GatewayPayment, OrderRow
+    from infra.ops.orders.history import Execution
 
 HUMAN_ALARM = "compensacao-pendente"
 REPEATED = 2

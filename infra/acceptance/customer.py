@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from handlers.domain.errors import PagamentoExpiradoError
+from handlers.order.errors import PagamentoExpiradoError
 from infra.acceptance.workbench import AMOUNT_CENTS, INITIAL_STOCK, expect
 from infra.ops.simulated_gateway import play_customer, waiting_order
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from handlers.domain.status import Status, StepName
+from handlers.order.status import Status, StepName
 from infra.acceptance.workbench import AMOUNT_CENTS, INITIAL_STOCK, expect
 from infra.components.observability.alarms import OUTAGE
 from infra.ops.listing.outage import waiting_for_gateway

@@ -5,11 +5,11 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from handlers.deciding.decisions import Answer, Choice, Progress
-from handlers.domain.status import Status, StepName
+from handlers.order.status import Status, StepName
 from handlers.reconciliation.rows import CASE_ORIGIN, CaseReason
 from infra.acceptance.workbench import DEADLINE_SECONDS, INITIAL_STOCK, expect
-from infra.ops.case_decisions import decide_order, follow
-from infra.ops.deployed_saga import attempts_to_undo
+from infra.ops.cases.case_decisions import decide_order, follow
+from infra.ops.health.deployed_saga import attempts_to_undo
 from infra.order_saga.definition import ORDER_SAGA
 
 if TYPE_CHECKING:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING, Final
 
-from handlers.domain.outbox import EventType
+from handlers.order.outbox import EventType
 from handlers.warehouse.shipments import REPORTED
 from infra.acceptance.workbench import expect
 

@@ -9,21 +9,21 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
-from handlers.domain.environment import EXPRESS_LANE
-from handlers.domain.orders import Orders, canonical_input
-from handlers.domain.status import Status
-from infra.ops.facts import Facts
+from handlers.common.environment import EXPRESS_LANE
+from handlers.order.orders import Orders, canonical_input
+from handlers.order.status import Status
 from infra.ops.front_door import FrontDoor
-from infra.ops.goods import Goods, new_product
-from infra.ops.history import read_execution
+from infra.ops.inventory.goods import Goods, new_product
+from infra.ops.orders.facts import Facts
+from infra.ops.orders.history import read_execution
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping
     from typing import TypeVar
 
     from infra.ops.deployed_stack import DeployedStack
-    from infra.ops.facts import GatewayPayment, OrderRow
-    from infra.ops.history import Execution
+    from infra.ops.orders.facts import GatewayPayment, OrderRow
+    from infra.ops.orders.history import Execution
 
     T = TypeVar("T")
 

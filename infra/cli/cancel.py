@@ -13,7 +13,7 @@ from infra.cli.orders import ID
 
 
 def _units(_context: click.Context, _option: click.Parameter, values: tuple[str, ...]) -> dict[str, int]:
-    from handlers.domain.sku import valid_sku
+    from handlers.order.sku import valid_sku
 
     units: dict[str, int] = {}
     for value in values:
@@ -36,11 +36,11 @@ def _units(_context: click.Context, _option: click.Parameter, values: tuple[str,
 def cancel(*, order_id: str, units: dict[str, int], restock: bool, by: str, why: str, **how: Any) -> Found:
     """Cancel and refund confirmed order ID, or some of its units."""
     from infra.ops.cancellation.proposal import propose, read_sale
-    from infra.ops.case_decisions import follow, who_asks
-    from infra.ops.describe import describe
-    from infra.ops.order import read_order
-    from infra.ops.render import render
-    from infra.ops.words import Words
+    from infra.ops.cases.case_decisions import follow, who_asks
+    from infra.ops.orders.describe import describe
+    from infra.ops.orders.order import read_order
+    from infra.ops.phrases.render import render
+    from infra.ops.phrases.words import Words
 
     stack, decision = change(how["stack_name"]), None
     proposal = propose(read_sale(stack, order_id), units, restock=restock)

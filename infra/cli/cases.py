@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
 
     from handlers.deciding.decisions import Answer, Decision
-    from infra.ops.cases import Case
+    from infra.ops.cases.case import Case
     from infra.ops.deployed_stack import DeployedStack
 
 F = TypeVar("F", bound="Callable[..., object]")
@@ -33,11 +33,11 @@ def cases() -> None:
 @JSON
 def list_cases(every: bool, stack_name: str) -> Found:
     """Show what waits by cause, what is being carried out, and what closed cases left open."""
-    from infra.ops.case_list import read_cases
+    from infra.ops.cases.case_list import read_cases
+    from infra.ops.cases.human_queue import notices
     from infra.ops.errors import UnmigratedError
-    from infra.ops.human_queue import notices
     from infra.ops.migration.unmigrated import unmigrated_case
-    from infra.ops.render import render
+    from infra.ops.phrases.render import render
 
     stack = find_stack(stack_name)
     found = read_cases(stack)
@@ -104,7 +104,7 @@ def retry(by: str, why: str, **how: Any) -> Found:
 def close(by: str, why: str, leave_open: tuple[str, ...], **how: Any) -> Found:
     """Close the case of order ID and undo nothing. What stays open is listed until you settle it."""
     from handlers.deciding.decisions import Answer, Choice
-    from infra.ops.describe import LEAVE_OPEN
+    from infra.ops.orders.describe import LEAVE_OPEN
 
     left = tuple(pending for pending, option in LEAVE_OPEN.items() if option in leave_open)
     return _decide(Answer(Choice.CLOSE, by, why, left_open=left), **how)
@@ -132,11 +132,11 @@ def _decide(
     when_back: bool = False,
 ) -> Found:
     """Say what will happen, have it done, and show what came of it."""
-    from infra.ops.case_decisions import decide, follow, who_asks
-    from infra.ops.cases import check, plan
-    from infra.ops.describe import describe
-    from infra.ops.order import read_order
-    from infra.ops.render import render
+    from infra.ops.cases.case import check, plan
+    from infra.ops.cases.case_decisions import decide, follow, who_asks
+    from infra.ops.orders.describe import describe
+    from infra.ops.orders.order import read_order
+    from infra.ops.phrases.render import render
 
     if (order_id is None) == (cause is None):
         raise click.UsageError("name either one order by its ID, or a group with --cause")
@@ -167,10 +167,10 @@ def _decide(
 
 def _chosen(stack: DeployedStack, order_id: str | None, cause: str) -> list[Case]:
     from handlers.deciding.decisions import MOST_ORDERS
-    from infra.ops.case_list import read_cases
-    from infra.ops.cases import case_of
+    from infra.ops.cases.case import case_of
+    from infra.ops.cases.case_list import read_cases
     from infra.ops.errors import OpsError
-    from infra.ops.order import read_order
+    from infra.ops.orders.order import read_order
 
     if order_id is not None:
         return [case_of(read_order(stack, order_id))]
@@ -202,9 +202,9 @@ def result_of(decision: Decision | None) -> str:
 @JSON
 def stop(decision_id: str, by: str, stack_name: str) -> Found:
     """Begin no more orders of a DECISION. Those under way finish; the others are cases again."""
-    from infra.ops.case_decisions import decisions
+    from infra.ops.cases.case_decisions import decisions
     from infra.ops.errors import OpsError
-    from infra.ops.words import clean
+    from infra.ops.phrases.words import clean
 
     stack = change(stack_name)
     if not decisions(stack).stop(decision_id, clean(by)):
@@ -218,7 +218,7 @@ def stop(decision_id: str, by: str, stack_name: str) -> Found:
 @JSON
 def discard(order_id: str, stack_name: str) -> Found:
     """Take a message that is no case out of the queue, once you have dealt with it."""
-    from infra.ops import human_queue
+    from infra.ops.cases import human_queue
     from infra.ops.errors import OpsError
 
     stack = change(stack_name)
@@ -237,8 +237,8 @@ def audit(hours: float, stack_name: str) -> Found:
 
     Exits 1 if the books differ. It moves no money, but records refunds and disputes that a ledger lacks.
     """
-    from infra.ops.audit import compare_books, gateways_in_use
-    from infra.ops.render import render
+    from infra.ops.cases.audit import compare_books, gateways_in_use
+    from infra.ops.phrases.render import render
 
     stack = find_stack(stack_name)
     found = compare_books(stack, hours, lambda share: click.echo(f"{share:.0%} compared", err=True))

@@ -21,7 +21,7 @@ def migrate(dry_run: bool, yes: bool, stack_name: str) -> Found:
     It moves no money, and can be interrupted and repeated. Exits 1 if old executions run or a row is left out.
     """
     from infra.ops.migration.run import apply, plan, require_ready
-    from infra.ops.render import render
+    from infra.ops.phrases.render import render
 
     stack = change(stack_name)
     with click.progressbar(count(), label="Reading", show_pos=True, file=sys.stderr, update_min_steps=100) as reading:

@@ -11,7 +11,7 @@ from infra.cli.command import JSON, STACK, Command, Found, find_stack
 
 def valid_id(_context: click.Context, _option: click.Parameter, value: str | None) -> str | None:
     """Refuse what cannot be an order's id."""
-    from handlers.domain.orders import ORDER_ID
+    from handlers.order.orders import ORDER_ID
 
     if value is not None and not ORDER_ID.fullmatch(value):
         raise click.BadParameter("an order id has 1 to 64 letters, digits, _ or -")
@@ -27,9 +27,9 @@ ID: Final = click.argument("order_id", metavar="ID", callback=valid_id)
 @JSON
 def order(order_id: str, stack_name: str) -> Found:
     """Show where order ID stopped, its money, its stock, what to do, and what to tell the customer."""
-    from infra.ops.describe import describe
-    from infra.ops.order import read_order
-    from infra.ops.render import order_text
+    from infra.ops.orders.describe import describe
+    from infra.ops.orders.order import read_order
+    from infra.ops.phrases.render import order_text
 
     stack = find_stack(stack_name)
     view = describe(read_order(stack, order_id), stack)
@@ -43,8 +43,8 @@ def alarms(stack_name: str) -> Found:
     """Show which alarms ring and where to read what to do. Exits 1 if one is missing or nobody would hear it."""
     from botocore.exceptions import BotoCoreError, ClientError
 
-    from infra.ops.alarms_view import alarms_text, has_alarm_gaps, look_at_alarms
     from infra.ops.errors import OpsError
+    from infra.ops.health.alarms_view import alarms_text, has_alarm_gaps, look_at_alarms
     from infra.ops.listing.outage import waiting_for_gateway, waiting_text
 
     stack = find_stack(stack_name)
@@ -62,7 +62,7 @@ def alarms(stack_name: str) -> Found:
 @JSON
 def leftovers(stack_name: str) -> Found:
     """Show what `pulumi destroy` left behind, and how to delete it. Deletes nothing."""
-    from infra.ops.leftovers import leftovers as left_behind
+    from infra.ops.health.leftovers import leftovers as left_behind
 
     found = left_behind(find_stack(stack_name))
     lines = [f"{item.kind:<10} {item.name}\n{'':<10} {item.delete}" for item in found]

@@ -90,7 +90,7 @@ def check(
 
 def _beside_the_lane(stack_name: str | None, *, asked: bool) -> list[Verdict]:
     """The order saga and its resumption while Express runs go on. It takes seconds, so only where it matters."""
-    from handlers.domain.sagas import EXPRESS
+    from handlers.saga.sagas import EXPRESS
     from infra.order_saga.machines import beside_the_lane, our_machines
     from sagaproof.checks.findings import finding
     from sagaproof.errors import ModelError
@@ -99,7 +99,7 @@ def _beside_the_lane(stack_name: str | None, *, asked: bool) -> list[Verdict]:
     if stack_name is None:
         express, machines = None, our_machines() if asked else ()
     else:
-        from infra.ops.deployed_saga import deployed_express, deployed_machines, planned_express
+        from infra.ops.health.deployed_saga import deployed_express, deployed_machines, planned_express
 
         stack = find_stack(stack_name)
         express = deployed_express(stack) or (planned_express(stack) if asked else None)
@@ -222,7 +222,7 @@ def _subjects(file: Path | None, effects: Path | None, fields: str, stack_name: 
 
         machines = all_machines().values()
     else:
-        from infra.ops.deployed_saga import deployed_machine
+        from infra.ops.health.deployed_saga import deployed_machine
 
         stack = find_stack(stack_name)
         machines = [deployed_machine(stack, key) for key in stack.machines]

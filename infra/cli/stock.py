@@ -30,20 +30,20 @@ _MARKS: Final = {"comma": ",", "point": "."}
 
 
 def _price(_context: click.Context, _option: click.Parameter, value: str | None) -> int | None:
-    from infra.ops.goods import cents
+    from infra.ops.inventory.goods import cents
 
     return _read(cents, value)
 
 
 def _sku(_context: click.Context, _option: click.Parameter, value: str | None) -> str | None:
-    from infra.ops.goods import valid_sku
+    from infra.ops.inventory.goods import valid_sku
 
     return _read(valid_sku, value)
 
 
 def _stored_sku(_context: click.Context, _option: click.Parameter, value: str | None) -> str | None:
     """Less strict than `_sku`: the table may have codes that cannot be received any more."""
-    from handlers.domain.sku import SKU, composed, valid_sku
+    from handlers.order.sku import SKU, composed, valid_sku
 
     return composed(value) if value and SKU.fullmatch(value) else _read(valid_sku, value)
 
@@ -76,8 +76,8 @@ def stock() -> None:
 @JSON
 def list_products(sku: str | None, stack_name: str) -> Found:
     """Show free units, reserved units and prices. With SKU, also the orders that hold it, and which should not."""
-    from infra.ops.render import render
-    from infra.ops.stock_view import list_stock, who_holds
+    from infra.ops.inventory.stock_view import list_stock, who_holds
+    from infra.ops.phrases.render import render
 
     stack = find_stack(stack_name)
     if sku is None:
@@ -126,9 +126,9 @@ def receive(
     With 0 units, only the price changes. A file with the codes and units of an earlier one is a repeat, unless
     --delivery gives it a new name. So if a file was received in part, receive it again: nothing is counted twice.
     """
-    from infra.ops.goods import Goods
     from infra.ops.inventory.deliveries import Delivery
     from infra.ops.inventory.files import Choices, StockFile, read_file
+    from infra.ops.inventory.goods import Goods
     from infra.ops.inventory.receipts import one_off_name
 
     if (file is None) is (sku is None or units is None) or (file is not None and (sku or price)):
@@ -146,8 +146,8 @@ def receive(
 
 
 def _take_in(stack: DeployedStack, delivery: Delivery, read: StockFile, *, dry_run: bool) -> Found:
-    from infra.ops.goods import plan
-    from infra.ops.render import render
+    from infra.ops.inventory.goods import plan
+    from infra.ops.phrases.render import render
 
     steps = len(delivery.goods) * (1 if dry_run else 2)
     with click.progressbar(length=steps, label="Products", file=sys.stderr) as progress:
@@ -206,7 +206,7 @@ def adjust(
     A count includes reserved units, and excludes sold ones that await dispatch.
     """
     from infra.ops.inventory import adjustments
-    from infra.ops.render import render
+    from infra.ops.phrases.render import render
 
     if (units is None) is (count is None) or units == 0:
         raise click.UsageError("Give either --units, other than 0, or --count.")
@@ -228,7 +228,7 @@ def adjust(
 def history(sku: str | None, stack_name: str) -> Found:
     """Show who adjusted the stock, when and why, the newest first."""
     from infra.ops.inventory import adjustments
-    from infra.ops.render import render
+    from infra.ops.phrases.render import render
 
     found = adjustments.history(find_stack(stack_name), sku)
     return Found({"stack": stack_name, "adjustments": found}, lambda: render("adjustments.txt", adjustments=found))
@@ -252,7 +252,7 @@ def _repeatable(option: str, name: str) -> Generator[None]:
     """Around a write that the same command line would make a second time."""
     from botocore.exceptions import BotoCoreError, ClientError
 
-    from handlers.domain.aws import error_code
+    from handlers.common.aws import error_code
     from infra.ops.errors import OpsError
 
     advice = f"repeat it with {option} {shlex.quote(name)}, and it counts once."

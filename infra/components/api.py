@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Final
 import pulumi
 import pulumi_aws as aws
 
-from handlers.domain import environment as env
+from handlers.common import environment as env
 from infra.components.access_log import AccessLog
 from infra.components.functions import FunctionSpec, LambdaFunction
 from infra.components.steps import warehouse_variables

@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING
 import pulumi
 import pulumi_aws as aws
 
+from handlers.common import environment as env
 from handlers.customer_wait.hints import HINT
 from handlers.deciding.run import TIMEOUT_SECONDS
-from handlers.domain import environment as env
-from handlers.domain.sagas import MACHINES
+from handlers.saga.sagas import MACHINES
 from infra.components.functions import FunctionSpec, LambdaFunction
 from infra.components.steps import gateway_variables, warehouse_variables
 

@@ -9,10 +9,10 @@ from typing import TYPE_CHECKING, Final
 import pulumi
 import pulumi_aws as aws
 
-from handlers.domain import environment as env
-from handlers.domain.outbox import EventType
+from handlers.common import environment as env
 from handlers.events.contract import SOURCE
 from handlers.events.relay import MOST_ORDERS
+from handlers.order.outbox import EventType
 from infra.components.access import as_json
 from infra.components.functions import FunctionSpec, LambdaFunction
 from policies.resources import queue as policy_of

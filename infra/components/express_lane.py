@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 import pulumi
 import pulumi_aws as aws
 
-from handlers.domain.sagas import EXPRESS
+from handlers.saga.sagas import EXPRESS
 from infra.components.access import as_json
 from infra.components.machine import log_and_role
 from infra.order_saga.permissions import ALL_ROLES, express_of

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, Final
 import pulumi
 import pulumi_aws as aws
 
-from handlers.domain.environment import STACK
+from handlers.common.environment import STACK
 from infra.components.access import as_json
 from infra.components.zips import PYTHON
 from infra.names import Names

@@ -13,7 +13,7 @@ import pulumi_aws as aws
 from botocore.config import Config
 from botocore.exceptions import BotoCoreError, ClientError
 
-from handlers.domain.sagas import ORDER
+from handlers.saga.sagas import ORDER
 from infra.names import rights_base
 from infra.order_saga.followed import EXPRESS_MINUTES, Followed, express_in_use, followed
 from infra.order_saga.kept import InFlightError, functions_of, label_of, not_undone, steps_in_order

@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING, Final
 import pulumi
 import pulumi_aws as aws
 
-from handlers.domain import environment as env
-from handlers.domain.sagas import MACHINES
+from handlers.common import environment as env
 from handlers.reconciliation.audit import AUDIT_SOURCE
 from handlers.reconciliation.decisions import GATEWAY_SOURCE
+from handlers.saga.sagas import MACHINES
 from infra.components.access import as_json
 from infra.components.functions import FunctionSpec, LambdaFunction
 from infra.components.observability.alarms import ROUND_MINUTES

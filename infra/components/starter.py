@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 import pulumi
 import pulumi_aws as aws
 
-from handlers.domain import environment as env
+from handlers.common import environment as env
 from infra.components.functions import FunctionSpec, LambdaFunction
 from infra.order_saga.definition import ORDER_SAGA
 

@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING, Final
 
 import pulumi
 
-from handlers.domain import environment as env
-from handlers.domain.status import StepName
+from handlers.common import environment as env
+from handlers.order.status import StepName
 from infra.components.functions import FunctionSpec, LambdaFunction
 from infra.names import step_base
 from infra.order_saga.kept import InFlightError, function_seconds

@@ -8,7 +8,7 @@ import pulumi
 import pulumi_aws as aws
 
 from handlers.deciding.decisions import DECISIONS_INDEX
-from handlers.domain.cases import CASES_INDEX
+from handlers.order.cases import CASES_INDEX
 from infra.components.first_release import formerly
 from infra.names import ACTIVE_INDEX, CHECKS_INDEX, CUSTOMER_INDEX, PENDING_INDEX, TIME_INDEX, Names
 

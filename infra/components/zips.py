@@ -73,19 +73,7 @@ class Package:
 
 HANDLERS: Final = Package("handlers", "handlers/requirements.txt", ((".", "handlers/**/*.py"),))
 API: Final = Package(
-    "api",
-    "api/requirements.txt",
-    (
-        ("api", "app.py"),
-        ("api", "chalicelib/**/*.py"),
-        (".", "handlers/__init__.py"),
-        (".", "handlers/domain/**/*.py"),
-        (".", "handlers/cancellation/*.py"),
-        (".", "handlers/customer_wait/*.py"),
-        (".", "handlers/express/*.py"),
-        (".", "handlers/outage/*.py"),
-        (".", "handlers/warehouse/*.py"),
-    ),
+    "api", "api/requirements.txt", (("api", "app.py"), ("api", "chalicelib/**/*.py"), *HANDLERS.sources)
 )
 
 

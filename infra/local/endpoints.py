@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, TypedDict
 
-from handlers.domain.sagas import MACHINES
+from handlers.saga.sagas import MACHINES
 from infra.local.aws.rest_api import REST_API_ID
 from infra.local.seed import PRODUCTS
 from infra.names import API_STAGE, LOCAL, Names

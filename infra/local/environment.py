@@ -13,7 +13,7 @@ import shlex
 import sys
 from typing import TYPE_CHECKING
 
-from handlers.domain.environment import (
+from handlers.common.environment import (
     ALLOWED_ORIGINS,
     API_URL_BASE,
     CREATED_QUEUE_URL,

@@ -5,7 +5,7 @@ from __future__ import annotations
 from difflib import get_close_matches
 from typing import TYPE_CHECKING, Final
 
-from handlers.domain.gateways import kind_of
+from handlers.payments.gateways import kind_of
 from infra.names import LOCAL
 from infra.settings import SettingsError, declared, load, stack_file
 

@@ -6,7 +6,7 @@ import json
 from typing import TYPE_CHECKING, Final
 
 from infra.names import LOCAL, Names
-from infra.ops.goods import Goods, new_product
+from infra.ops.inventory.goods import Goods, new_product
 from policies.account import boundary
 from policies.stack import Stack
 

@@ -11,10 +11,10 @@ from typing import TYPE_CHECKING, Any, Final
 import boto3
 from botocore.config import Config
 
-from handlers.domain import environment
-from handlers.domain.executions import arn_of_execution, resumption_name
-from handlers.domain.sagas import EXPRESS, MACHINES
-from handlers.domain.status import StepName
+from handlers.common import environment
+from handlers.order.status import StepName
+from handlers.saga.executions import arn_of_execution, resumption_name
+from handlers.saga.sagas import EXPRESS, MACHINES
 from infra.names import API_STAGE, LOCAL, Names
 from infra.ops.errors import OpsError
 

@@ -4,9 +4,9 @@ from dataclasses import replace
 from typing import Final
 
 import sagaproof as saga
-from handlers.domain import errors
-from handlers.domain.cases import SaleCause
-from handlers.domain.status import Status, StepName
+from handlers.order import errors
+from handlers.order.cases import SaleCause
+from handlers.order.status import Status, StepName
 from infra.order_saga.definition import DECIDED, ORDER_SAGA, OUTAGE, stuck
 from sagaproof import Input, Step
 

@@ -6,10 +6,10 @@ from typing import Final
 
 import sagaproof as saga
 from handlers.customer_wait.limits import LONGEST_WAIT_SECONDS, TICK_SECONDS
-from handlers.domain import errors
-from handlers.domain.cases import CASE_MARKS, CaseList
-from handlers.domain.gateway import ANSWER_SECONDS, CHARGE_SECONDS, CONNECT_SECONDS, DOUBT_WINDOW_SECONDS
-from handlers.domain.status import AWAIT_PAYMENT, PAYMENT_SECRETS, Status, StepName, allowed_from
+from handlers.order import errors
+from handlers.order.cases import CASE_MARKS, CaseList
+from handlers.order.gateway import ANSWER_SECONDS, CHARGE_SECONDS, CONNECT_SECONDS, DOUBT_WINDOW_SECONDS
+from handlers.order.status import AWAIT_PAYMENT, PAYMENT_SECRETS, Status, StepName, allowed_from
 from handlers.outage.limits import PAYMENT_WAIT_SECONDS
 from sagaproof import Answer, Context, Input, JsonText, StatusRecord, Step
 
@@ -30,7 +30,7 @@ _OVER = (*_CARD, "pendenteDesde", *CASE_MARKS)
 _GONE = (*_OVER, "lista")
 _WAITS = {"lista": saga.Constant(CaseList.WAITING), "esperaDesde": _NOW, "atualizadoEm": _NOW}
 _LEFT_OPEN = DECIDED | {"lista": saga.Constant(CaseList.LEFT_OPEN)}
-# The outbox's entry for the new status, as `handlers.domain.outbox.status_entry` makes it.
+# The outbox's entry for the new status, as `handlers.order.outbox.status_entry` makes it.
 _EVENT = {"eventos": {"em": _NOW}}
 _FAILURE_EVENT = {"eventos": {"em": _NOW, "motivo": Input("erro.Error")}}
 

@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING, Any, Final
 
 from botocore.exceptions import ClientError
 
-from handlers.domain.aws import error_code
-from handlers.domain.executions import order_of_execution
+from handlers.common.aws import error_code
+from handlers.saga.executions import order_of_execution
 from infra.order_saga.registry import RESUMED_BY
 
 if TYPE_CHECKING:

@@ -211,7 +211,7 @@ def _wrong_functions(sagas: Sequence[KeptSaga], steps: Collection[str]) -> Itera
     for saga in sagas:
         for step in sorted({step for key in saga.machines for step in saga.steps(key)}.difference(steps)):
             yield (
-                f"Saga {saga.number} calls {step}, and handlers/domain/status.py has no such step. "
+                f"Saga {saga.number} calls {step}, and handlers/order/status.py has no such step. "
                 f"It must be there as long as in_flight/{saga.number}.json is."
             )
     for step in steps:

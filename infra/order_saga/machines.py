@@ -9,8 +9,8 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 import sagaproof
-from handlers.domain.sagas import EXPRESS, ORDER, RESUMPTION
-from handlers.domain.status import StepName
+from handlers.order.status import StepName
+from handlers.saga.sagas import EXPRESS, ORDER, RESUMPTION
 from infra import CACHE
 from infra.names import LOCAL, PROD, Names
 from infra.order_saga.definition import ORDER_SAGA

@@ -5,7 +5,7 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import TYPE_CHECKING, Final
 
-from handlers.domain.status import StepName
+from handlers.order.status import StepName
 from infra.names import LOCAL, PROD, Names, step_base
 from infra.order_saga.kept import KeptSaga, versions_of
 from infra.order_saga.machines import deployed_as, express_definition

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Final
 
-from handlers.domain import sagas
+from handlers.saga import sagas
 from infra.names import LOCAL
 from infra.order_saga.cancellation import CANCELLATION_SAGA
 from infra.order_saga.definition import ORDER_SAGA

@@ -9,10 +9,10 @@ import tracemalloc
 from types import SimpleNamespace
 from urllib.parse import parse_qsl, urlsplit
 
-from handlers.domain.clock import from_iso
-from handlers.domain.gateways import Gateways
-from handlers.domain.stripe import Stripe
-from handlers.domain.table import Table
+from handlers.common.clock import from_iso
+from handlers.common.table import Table
+from handlers.payments.gateways import Gateways
+from handlers.payments.stripe import Stripe
 from handlers.reconciliation.audit import Audit, Position
 from handlers.reconciliation.daily_audit import DailyAudit
 from infra import ROOT

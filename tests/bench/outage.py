@@ -10,7 +10,7 @@ from dataclasses import dataclass
 import click
 
 from infra import ROOT
-from infra.ops.facts import plain
+from infra.ops.orders.facts import plain
 from tests.inprocess.functions import CREATED_DLQ, HUMAN, ORDERS
 from tests.inprocess.person import cases
 from tests.inprocess.promises import _books

@@ -17,7 +17,7 @@ from infra.local.processes import choose_port
 from infra.local.running import embedded
 from infra.local.stack import EmbeddedStack
 from infra.ops.panel.server import serve_beside
-from infra.ops.words import Words
+from infra.ops.phrases.words import Words
 from tests.kit.crowd import crowd, put, reservation
 from tests.kit.tables import table, write
 

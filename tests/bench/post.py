@@ -19,7 +19,7 @@ from unittest.mock import patch
 from botocore.awsrequest import AWSResponse
 from botocore.compat import HTTPHeaders
 
-from handlers.domain import aws
+from handlers.common import aws
 from infra import ROOT
 from infra.rest_api.openapi import load_app
 

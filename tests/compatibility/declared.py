@@ -12,7 +12,6 @@ import jsonschema_rs
 
 import sagaproof.cli
 import sagaproof.testing
-from handlers.domain import errors, gateway
 from infra import ROOT
 from infra.cli import main
 from infra.settings import Settings, declared
@@ -158,9 +157,10 @@ def settings():
 def python():
     names = [f"{module}:{name}" for module, listed in _DOCUMENTED.items() for name in listed.split()]
     names += [f"{module.__name__}:{name}" for module in (sagaproof, sagaproof.testing) for name in module.__all__]
-    for module in (errors, gateway, resolve_name("policies.functions")):
+    for path in ("handlers.domain.errors", "handlers.domain.gateway", "policies.functions"):
+        module = resolve_name(path)
         names += [
-            f"{module.__name__}:{name}"
+            f"{path}:{name}"
             for name, value in vars(module).items()
             if not name.startswith("_") and getattr(value, "__module__", "") == module.__name__
         ]

@@ -13,8 +13,8 @@ from infra.acceptance.runner import ProofResult, Report
 from infra.cli import main
 from infra.local.aws.emulator import AwsLocal
 from infra.local.endpoints import endpoints
-from infra.ops.alarms_view import AlarmsView, AlarmView
-from infra.ops.audit import Difference
+from infra.ops.cases.audit import Difference
+from infra.ops.health.alarms_view import AlarmsView, AlarmView
 from tests.compatibility.facts import json_keys
 from tests.inprocess.functions import installed
 from tests.inprocess.scene import SKU
@@ -47,7 +47,7 @@ def _orders():
 
 
 def _cases_and_stock():
-    with installed() as here, patch("infra.ops.case_decisions.who_asks", str):
+    with installed() as here, patch("infra.ops.cases.case_decisions.who_asks", str):
         here.world = shop = Shop(stock={SKU: 100})
         first, second = shop.outage(2)
         on = shop.target

@@ -6,7 +6,7 @@ from collections import Counter
 
 import pytest
 
-from handlers.domain.errors import CestaError, RefusalError, TransientError
+from handlers.order.errors import CestaError, RefusalError, TransientError
 from tests.inprocess.functions import FUNCTIONS, _Context
 from tests.inprocess.interleavings import every_order, in_one_turn
 from tests.inprocess.process import Moment

@@ -6,15 +6,15 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from handlers.domain import wiring
-from handlers.domain.errors import (
+from handlers.order.errors import (
     CobrancaIndefinidaError,
     ErroInesperado,
     PedidoJaConfirmadoError,
     ReservaCanceladaError,
     TransientError,
 )
-from handlers.domain.status import Status
+from handlers.order.status import Status
+from handlers.saga import wiring
 from tests.inprocess.functions import FUNCTIONS, body_of, installed
 from tests.inprocess.interleavings import DEAD, every_order, in_one_turn
 from tests.inprocess.process import Moment

@@ -6,7 +6,7 @@ import time
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
-from handlers.domain.stripe import Stripe
+from handlers.payments.stripe import Stripe
 from tests.gateway.without_fence import WithoutFence
 from tests.inprocess.gateway import Pool
 from tests.inprocess.scene import Scene
@@ -14,7 +14,7 @@ from tests.inprocess.scene import Scene
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from handlers.domain.gateway import PaymentGateway
+    from handlers.order.gateway import PaymentGateway
 
 
 @dataclass(frozen=True)

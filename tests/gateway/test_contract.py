@@ -12,9 +12,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from handlers.domain.errors import CestaError
-from handlers.domain.gateway import Payment, PaymentRef, PaymentState, RefundState, Refusal
-from handlers.domain.wiring import ADAPTERS as WIRED
+from handlers.order.errors import CestaError
+from handlers.order.gateway import Payment, PaymentRef, PaymentState, RefundState, Refusal
+from handlers.saga.wiring import ADAPTERS as WIRED
 from tests.gateway.adapters import ADAPTERS, Counter
 
 if TYPE_CHECKING:

@@ -13,15 +13,15 @@ import pytest
 import urllib3
 from urllib3.exceptions import ConnectTimeoutError, ProtocolError, ReadTimeoutError, SSLError
 
-from handlers.domain.errors import (
+from handlers.order.errors import (
     CestaError,
     ConflitoTransitorioError,
     ErroInesperado,
     GatewayIndisponivelError,
     RequisicaoRejeitadaError,
 )
-from handlers.domain.gateway import PaymentRef, PaymentState, RefundState, Refusal
-from handlers.domain.stripe import VERSION, Stripe
+from handlers.order.gateway import PaymentRef, PaymentState, RefundState, Refusal
+from handlers.payments.stripe import VERSION, Stripe
 from infra.local.gateway.answers import BROKEN, Answer
 from tests.gateway.adapters import Keys
 from tests.inprocess.gateway import Pool as SimulatorPool
@@ -32,7 +32,7 @@ from tests.tools.stripe_mock import HeldToStripe, StripeMock, stripe_mock
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
 
-    from handlers.domain.clock import Clock
+    from handlers.common.clock import Clock
 
     Operation = Callable[["Pool"], object]
 

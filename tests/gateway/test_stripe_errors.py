@@ -2,8 +2,8 @@
 
 import pytest
 
-from handlers.domain.errors import GatewayIndisponivelError
-from handlers.domain.gateway import Refusal, Rejection
+from handlers.order.errors import GatewayIndisponivelError
+from handlers.order.gateway import Refusal, Rejection
 from tests.gateway.test_stripe import REF, _stripe, answers, charge, look_up, payment
 
 

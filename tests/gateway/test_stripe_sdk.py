@@ -13,8 +13,8 @@ import urllib3
 from stripe import params
 from typing_extensions import get_type_hints, is_typeddict
 
-from handlers.domain.gateway import Method, PaymentRef
-from handlers.domain.stripe import VERSION, Stripe
+from handlers.order.gateway import Method, PaymentRef
+from handlers.payments.stripe import VERSION, Stripe
 from infra.local.gateway.parameters import endpoint_of
 from infra.local.gateway.server import SimulatorServer
 from tests.gateway.adapters import Keys

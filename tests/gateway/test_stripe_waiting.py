@@ -6,8 +6,8 @@ from dataclasses import replace
 import pytest
 import urllib3
 
-from handlers.domain.gateway import Method, PaymentRef, PaymentState, RefundState, Refusal
-from handlers.domain.stripe import Stripe
+from handlers.order.gateway import Method, PaymentRef, PaymentState, RefundState, Refusal
+from handlers.payments.stripe import Stripe
 from infra.local.gateway.server import SimulatorServer
 from tests.gateway.adapters import Keys
 from tests.inprocess.gateway import Pool

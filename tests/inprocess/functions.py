@@ -17,20 +17,21 @@ from typing import TYPE_CHECKING, Any, Final, cast
 from unittest.mock import patch
 
 import handlers.charge_payment
+import handlers.common.transaction
 import handlers.decider
-import handlers.domain.transaction
 import handlers.publisher
 import handlers.reconciler
 import handlers.refund_payment
 import handlers.release_stock
 import handlers.reserve_stock
-import infra.ops.case_decisions
-import infra.ops.goods
-import infra.ops.human_queue
-from handlers.domain import aws, environment, wiring
-from handlers.domain.status import StepName
+import infra.ops.cases.case_decisions
+import infra.ops.cases.human_queue
+import infra.ops.inventory.goods
+from handlers.common import aws, environment
+from handlers.order.status import StepName
 from handlers.outage.admission import admission
 from handlers.reconciliation.decisions import ReconcilerTiming
+from handlers.saga import wiring
 from infra.names import PROD
 from infra.order_saga.cancellation import CANCELLATION_SAGA
 from infra.order_saga.definition import ORDER_SAGA
@@ -303,13 +304,13 @@ def installed(*, quiet: bool = True) -> Generator[Installed]:
     """Inside the block the functions live in the world that `Installed.world` names. Quiet ones log nothing."""
     door = _app_globals()
     starter = door["Starter"].start_batch.__globals__
-    loggers = [door["logger"], handlers.reconciler.logger, sys.modules["handlers.domain.runtime"].logger]
+    loggers = [door["logger"], handlers.reconciler.logger, sys.modules["handlers.saga.runtime"].logger]
     levels = [logger.log_level for logger in loggers]
     with ExitStack() as stack:
         stack.enter_context(patch.dict(os.environ, _ENVIRONMENT))
-        stack.enter_context(patch("handlers.domain.aws.new_client", _client))
+        stack.enter_context(patch("handlers.common.aws.new_client", _client))
         if quiet:
-            stack.enter_context(patch("handlers.domain.metrics._print", lambda _line: None))
+            stack.enter_context(patch("handlers.common.metrics._print", lambda _line: None))
             for logger in loggers:
                 logger.setLevel("CRITICAL")
         stack.enter_context(patch.object(wiring, "PoolManager", _pool))
@@ -323,13 +324,13 @@ def installed(*, quiet: bool = True) -> Generator[Installed]:
             handlers.refund_payment,
             handlers.release_stock,
             handlers.reserve_stock,
-            handlers.domain.transaction,
-            infra.ops.goods,
-            infra.ops.human_queue,
-            infra.ops.case_decisions,
+            handlers.common.transaction,
+            infra.ops.inventory.goods,
+            infra.ops.cases.human_queue,
+            infra.ops.cases.case_decisions,
         ):
             stack.enter_context(patch.object(module, "time", _Clock))
-        stack.enter_context(patch.object(handlers.domain.transaction, "random", _Random))
+        stack.enter_context(patch.object(handlers.common.transaction, "random", _Random))
         _forget()
         try:
             yield HERE

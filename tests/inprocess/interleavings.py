@@ -9,7 +9,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from handlers.domain.errors import CestaError
+from handlers.order.errors import CestaError
 from tests.inprocess.functions import HERE
 from tests.inprocess.scene import ORDER, Scene, step_event
 

@@ -6,14 +6,14 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 from handlers.deciding.decisions import Answer, Choice
-from infra.ops.case_decisions import decide_order
-from infra.ops.case_list import read_cases
+from infra.ops.cases.case_decisions import decide_order
+from infra.ops.cases.case_list import read_cases
 from infra.ops.errors import CaseRefusedError
-from infra.ops.order import read_order
+from infra.ops.orders.order import read_order
 from tests.inprocess.functions import PERSON
 
 if TYPE_CHECKING:
-    from infra.ops.cases import Case
+    from infra.ops.cases.case import Case
     from tests.inprocess.process import Process
     from tests.inprocess.world import World
 

@@ -11,11 +11,11 @@ import re
 from collections import Counter
 from typing import TYPE_CHECKING, Any
 
-from handlers.domain.cases import CaseList
-from handlers.domain.ledger import ChargeState
-from handlers.domain.reservations import Reservation, ReservationState, reservation_from
-from handlers.domain.status import FINAL, RECONCILER_TRANSITIONS, TRANSITIONS, Status
-from infra.ops.facts import plain, product_from
+from handlers.order.cases import CaseList
+from handlers.order.ledger import ChargeState
+from handlers.order.status import FINAL, RECONCILER_TRANSITIONS, TRANSITIONS, Status
+from handlers.stock.reservations import Reservation, ReservationState, reservation_from
+from infra.ops.orders.facts import plain, product_from
 from tests.inprocess.functions import HUMAN, ORDERS, RESERVATIONS, STOCK_TABLE
 from tests.inprocess.person import cases
 from tests.kit.books import Books, left_open, price_left, restocked, violations, with_a_person
@@ -23,7 +23,7 @@ from tests.kit.books import Books, left_open, price_left, restocked, violations,
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-    from infra.ops.cases import Case
+    from infra.ops.cases.case import Case
     from tests.inprocess.world import World
 
 _DEFECT = re.compile(r"ErroInesperado: .*: (Attribute|Assertion|Key|Index|Name|Type|Value)Error: ")

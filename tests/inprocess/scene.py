@@ -6,12 +6,12 @@ import json
 from typing import TYPE_CHECKING, Any, Final, cast
 from urllib.parse import urlencode
 
-from handlers.domain.basket import OrderLine
-from handlers.domain.clock import iso
-from handlers.domain.executions import arn_of_execution
-from handlers.domain.orders import Order, Orders
-from handlers.domain.reservations import Reservations, ReservationState
-from handlers.domain.status import Status
+from handlers.common.clock import iso
+from handlers.order.basket import OrderLine
+from handlers.order.orders import Order, Orders
+from handlers.order.status import Status
+from handlers.saga.executions import arn_of_execution
+from handlers.stock.reservations import Reservations, ReservationState
 from sagaproof.testing.language import filled
 from tests.inprocess.functions import CONCILIADOR, DEFINITIONS, HERE, HUMAN, MACHINE, ORDERS, RESERVATIONS, STOCK_TABLE
 from tests.inprocess.gateway import payment_form

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any, Final, cast
 
 from botocore.exceptions import ClientError
 
-from handlers.domain.executions import arn_of_execution
+from handlers.saga.executions import arn_of_execution
 from sagaproof import testing
 from sagaproof.asl import START_EXECUTION
 from sagaproof.checks.express import EXPRESS_SECONDS

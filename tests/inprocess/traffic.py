@@ -11,7 +11,7 @@ from contextlib import contextmanager
 from dataclasses import replace
 from unittest.mock import patch
 
-from handlers.domain import environment
+from handlers.common import environment
 from infra.components.queues import MAX_RECEIVES
 from infra.local.gateway.answers import UNAVAILABLE
 from infra.local.gateway.core import REQUESTS_PER_SECOND, Gateway

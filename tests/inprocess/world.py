@@ -8,13 +8,13 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Any, Final
 
+from handlers.common.clock import iso
 from handlers.deciding.decisions import DECISIONS_INDEX, OPEN
-from handlers.domain.cases import CASES_INDEX
-from handlers.domain.clock import iso
+from handlers.order.cases import CASES_INDEX
 from handlers.reconciliation.rows import INDEX_SORT_KEYS
 from infra.names import ACTIVE_INDEX, CUSTOMER_INDEX, TIME_INDEX
 from infra.ops.deployed_stack import DeployedStack
-from infra.ops.goods import Goods, new_product
+from infra.ops.inventory.goods import Goods, new_product
 from tests.inprocess.functions import (
     API,
     AUDIT,

@@ -10,18 +10,18 @@ from collections import Counter, defaultdict
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from handlers.domain.executions import order_of_execution
-from handlers.domain.reservations import reservation_from
-from handlers.domain.status import FINAL, Status
-from infra.ops.facts import Facts, plain
+from handlers.order.status import FINAL, Status
+from handlers.saga.executions import order_of_execution
+from handlers.stock.reservations import reservation_from
+from infra.ops.orders.facts import Facts, plain
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Mapping, Sequence
 
-    from handlers.domain.reservations import Reservation
+    from handlers.stock.reservations import Reservation
     from infra.acceptance.workbench import Workbench
     from infra.ops.deployed_stack import DeployedStack
-    from infra.ops.facts import GatewayPayment, Product
+    from infra.ops.orders.facts import GatewayPayment, Product
 
 
 @dataclass(frozen=True)

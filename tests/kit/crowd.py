@@ -5,9 +5,9 @@ from __future__ import annotations
 from datetime import timedelta
 from typing import TYPE_CHECKING, Any, Final
 
-from handlers.domain.basket import OrderLine
-from handlers.domain.clock import iso
-from handlers.domain.listing import customer_code, search_text
+from handlers.common.clock import iso
+from handlers.order.basket import OrderLine
+from handlers.order.listing import customer_code, search_text
 from tests.kit.stories import STORIES, row_of, typed
 
 if TYPE_CHECKING:

@@ -14,13 +14,13 @@ from boto3.dynamodb.types import TypeSerializer
 from botocore.exceptions import ClientError
 
 from infra.ops.deployed_stack import DeployedStack
-from infra.ops.describe import describe
-from infra.ops.order import read_order
+from infra.ops.orders.describe import describe
+from infra.ops.orders.order import read_order
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence
 
-    from infra.ops.describe import OrderView
+    from infra.ops.orders.describe import OrderView
 
 __all__ = [
     "CHARGED",

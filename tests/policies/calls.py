@@ -13,14 +13,14 @@ from handlers.cancellation.sales import Sales
 from handlers.customer_wait.quotas import Quotas
 from handlers.customer_wait.rows import Waits
 from handlers.deciding.decisions import Decisions
-from handlers.domain.ledger import PaymentLedger
-from handlers.domain.orders import Orders
-from handlers.domain.reservations import Reservations
-from handlers.domain.stock import Stock
 from handlers.express.lane import Lane
+from handlers.order.ledger import PaymentLedger
+from handlers.order.orders import Orders
 from handlers.outage.circuits import Circuits
 from handlers.outage.marks import Marks
 from handlers.reconciliation.rows import ReconcilerRows
+from handlers.stock.balances import Stock
+from handlers.stock.reservations import Reservations
 from handlers.warehouse.shipments import Shipments
 from infra import ROOT
 
@@ -74,15 +74,14 @@ def client_calls(client: str, *modules: str) -> set[str]:
 
 
 def with_imports(module: str) -> set[str]:
-    """The module, and what it imports of `handlers.domain` and `handlers.outage`."""
+    """The module, and what it imports of the packages that steps share."""
+    shared = ("common", "order", "payments", "stock", "saga", "outage", "cancellation", "customer_wait")
     imported = {
         f"{node.module.replace('.', '/')}.py"
         for node in ast.walk(_parse(ROOT / module))
         if isinstance(node, ast.ImportFrom)
         and node.module
-        and node.module.startswith(
-            ("handlers.domain.", "handlers.outage.", "handlers.cancellation.", "handlers.customer_wait.")
-        )
+        and node.module.startswith(tuple(f"handlers.{package}." for package in shared))
     }
     return {module, *imported}
 

@@ -13,17 +13,17 @@ from typing import TYPE_CHECKING, Any, Final, cast
 import pytest
 from botocore.exceptions import ClientError
 
-from handlers.domain.basket import OrderLine, as_attribute
-from handlers.domain.gateway import CustomerAction, Payment, PaymentState, Refund, RefundState, Refusal
-from handlers.domain.ledger import ChargeState, LedgerCharge
-from handlers.domain.orders import Order
-from handlers.domain.sale import Cancellation, Origin, ReturnRequest, Sale
-from handlers.domain.shipment import Shipment, ShipmentState
+from handlers.order.basket import OrderLine, as_attribute
+from handlers.order.gateway import CustomerAction, Payment, PaymentState, Refund, RefundState, Refusal
+from handlers.order.ledger import ChargeState, LedgerCharge
+from handlers.order.orders import Order
+from handlers.order.sale import Cancellation, Origin, ReturnRequest, Sale
+from handlers.order.shipment import Shipment, ShipmentState
 from handlers.outage.circuits import Circuit, Turn
 from infra.components.steps import STEPS
 from infra.names import step_base
-from infra.ops.facts import Facts
-from infra.ops.goods import Goods, receive
+from infra.ops.inventory.goods import Goods, receive
+from infra.ops.orders.facts import Facts
 from infra.order_saga.permissions import ALL_ROLES
 from policies.stack import Stack
 from tests.kit.iam import Request, allowed_by

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from handlers.domain.status import StepName
+from handlers.order.status import StepName
 from infra.order_saga.definition import ORDER_SAGA
 from infra.order_saga.machines import deployed_as
 from policies.machine import LOG_DELIVERY, UnknownTaskError, machine

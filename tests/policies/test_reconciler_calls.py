@@ -12,13 +12,13 @@ from typing import TYPE_CHECKING, Any, Final
 
 import pytest
 
-from handlers.domain.ledger import PaymentLedger
-from handlers.domain.orders import Orders
-from handlers.domain.reservations import Reservations, ReservationState
-from handlers.domain.status import Status
+from handlers.order.ledger import PaymentLedger
+from handlers.order.orders import Orders
+from handlers.order.status import Status
 from handlers.reconciliation.audit import AUDIT_SOURCE
 from handlers.reconciliation.decisions import GATEWAY_SOURCE
 from handlers.reconciliation.rows import ReconcilerRows
+from handlers.stock.reservations import Reservations, ReservationState
 from infra.order_saga.permissions import ALL_ROLES
 from policies.stack import Stack
 from tests.inprocess.functions import CONCILIADOR, RESUMPTION, installed

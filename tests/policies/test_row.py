@@ -1,7 +1,7 @@
-"""`handlers.domain.row` is the whole row: a reader needs no other file to know what an order may hold."""
+"""`handlers.order.row` is the whole row: a reader needs no other file to know what an order may hold."""
 
-from handlers.domain import row
-from handlers.domain.expressions import Attribute
+from handlers.common.expressions import Attribute
+from handlers.order import row
 from infra.order_saga.permissions import policies_of
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from handlers.domain.status import StepName
+from handlers.order.status import StepName
 from infra.components import zips
 from infra.names import step_base
 from tests.program.dry_run import ACCOUNT, REGION, Resource, Run, run_program, stack_file

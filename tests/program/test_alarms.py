@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from handlers.domain.status import StepName
+from handlers.order.status import StepName
 from infra.components.observability.alarms import SUPPRESSED, alarms, customers_hurt
 from infra.components.observability.series import Sources
 from infra.names import Names

@@ -7,7 +7,7 @@ from typing import Any, Final, cast
 
 import pytest
 
-from handlers.domain.executions import arn_of_execution
+from handlers.saga.executions import arn_of_execution
 from infra.order_saga.followed import followed
 
 MACHINES: Final = {key: f"arn:aws:states:r:a:stateMachine:cesta-saga-{key}" for key in ("pedido", "retomada")}

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from handlers.domain.gateway import CHARGE_SECONDS, CONNECT_SECONDS
+from handlers.order.gateway import CHARGE_SECONDS, CONNECT_SECONDS
 from infra.order_saga.kept import in_flight, versions_of
 from tests.program.harness import ACCOUNT, REGION, STEPS
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from handlers.domain.metrics import NAMESPACE, UNITS, Metric
+from handlers.common.metrics import NAMESPACE, UNITS, Metric
 from tests.kit.metric_math import FUNCTIONS as MATH_FUNCTIONS
 from tests.kit.metric_math import names_in
 from tests.program.harness import FUNCTIONS

@@ -2,7 +2,7 @@
 
 import pytest
 
-from handlers.domain.sagas import MACHINES
+from handlers.saga.sagas import MACHINES
 from infra.components import order_guard
 from infra.order_saga.machines import all_machines
 from infra.order_saga.registry import REGISTRY

@@ -10,7 +10,7 @@ import pulumi
 import pytest
 import yaml
 
-from handlers.domain import wiring
+from handlers.saga import wiring
 from infra.components import zips
 from infra.names import Names
 from tests.program.harness import FUNCTIONS, GATEWAY, ROOT, run_program, stack_file

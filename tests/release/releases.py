@@ -13,7 +13,7 @@ from infra.names import LOCAL
 if TYPE_CHECKING:
     from tests.release.conftest import Terminal
 
-_RUNTIME: Final = "handlers/domain/runtime.py"
+_RUNTIME: Final = "handlers/saga/runtime.py"
 _WORK: Final = "            result = work(parsed)\n"
 _MARKED: Final = """\
             if name == "EfetivarReserva" and f"unsettled-{RELEASE}-" in order_id:

@@ -15,7 +15,7 @@ from click.testing import CliRunner
 from infra.acceptance.workbench import ProofFailedError
 from infra.cli import main
 from infra.local.aws.resources import Resource
-from infra.ops.deployed_saga import attempts_to_undo
+from infra.ops.health.deployed_saga import attempts_to_undo
 from tests.kit.books import Books, deployed, wait_until_settled
 from tests.kit.iam import Request, allowed_by
 from tests.policies.requests import as_iam_sees

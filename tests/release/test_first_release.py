@@ -17,7 +17,7 @@ from infra.local.aws.emulator import enforce_return_values
 from infra.local.aws.resources import Resource
 from infra.local.running import embedded
 from infra.local.seed import seed_parameters
-from infra.ops.facts import plain
+from infra.ops.orders.facts import plain
 from tests.kit.markdown import blocks, commands_of
 from tests.tools.required import missing
 

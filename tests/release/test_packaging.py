@@ -181,7 +181,7 @@ def test_nothing_ships_that_a_function_does_not_need(package: Package) -> None:
         chalice = {name for name in names if name.startswith("chalice/") and not name.endswith(".pyc")}
         assert chalice == {"chalice/__init__.py", "chalice/app.py"}
         assert "app.py" in names
-        assert "handlers/reserve_stock.py" not in names
+    assert {path.relative_to(ROOT).as_posix() for path in (ROOT / "handlers").rglob("*.py")} <= set(names)
 
 
 @pytest.mark.parametrize("package", PACKAGES, ids=lambda package: package.name)

@@ -44,8 +44,8 @@ def test_the_new_step_takes_six_files_and_the_panel_draws_it(tmp_path: Path) -> 
     list(follow(DOCUMENT, tmp_path, commands=False))
     draw = """
 from infra.ops.panel.app import create_app
-from infra.ops.way import Way
-from infra.ops.words import Words
+from infra.ops.orders.way import Way
+from infra.ops.phrases.words import Words
 from unittest.mock import Mock
 page = create_app(Mock(), Mock()).jinja_env.get_template("saga.html").make_module({"say": Words("pt_BR").say})
 print(page.saga(Way({}), ""))

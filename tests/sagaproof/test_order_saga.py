@@ -9,8 +9,8 @@ from typing import Any
 
 import pytest
 
-from handlers.domain.gateway import DOUBT_WINDOW_SECONDS
-from handlers.domain.status import Status, StepName, allowed_from
+from handlers.order.gateway import DOUBT_WINDOW_SECONDS
+from handlers.order.status import Status, StepName, allowed_from
 from infra.order_saga.definition import ORDER_SAGA
 from infra.order_saga.machines import deployed_as
 from sagaproof import SagaError, compile_resumption, compile_saga, to_json

@@ -18,16 +18,16 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from handlers.domain.clock import iso
-from handlers.domain.status import Status, StepName
+from handlers.common.clock import iso
+from handlers.order.status import Status, StepName
 from infra.acceptance.people import retry
 from infra.acceptance.workbench import INITIAL_STOCK, Workbench
 from infra.local.running import announce, embedded
 from infra.local.stack import EmbeddedStack
-from infra.ops.case_list import read_cases
-from infra.ops.history import ASKING
-from infra.ops.human_queue import leased_messages
-from infra.ops.leftovers import leftovers
+from infra.ops.cases.case_list import read_cases
+from infra.ops.cases.human_queue import leased_messages
+from infra.ops.health.leftovers import leftovers
+from infra.ops.orders.history import ASKING
 from infra.ops.simulated_gateway import waiting_order
 from tests.kit.books import read_books, task_token, violations
 from tests.stack.waits import WAIT_SCALE
@@ -35,7 +35,7 @@ from tests.stack.waits import WAIT_SCALE
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from infra.ops.cases import Case
+    from infra.ops.cases.case import Case
 
 
 UNPAID = {StepName.CAPTURE_PAYMENT.value: "antes"}

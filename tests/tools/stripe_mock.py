@@ -20,7 +20,7 @@ from urllib.parse import parse_qsl, urlsplit
 import jsonschema_rs
 import urllib3
 
-from handlers.domain.stripe import VERSION
+from handlers.payments.stripe import VERSION
 from tests.tools.required import missing
 
 if TYPE_CHECKING:

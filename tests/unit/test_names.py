@@ -10,7 +10,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from handlers.domain.status import StepName
+from handlers.order.status import StepName
 from infra.names import Names, step_base
 from policies.functions import FUNCTIONS
 from policies.stack import TABLES

@@ -38,7 +38,7 @@ def formatter(name):
 def test_the_bill_has_what_the_functions_log(monkeypatch, caplog) -> None:
     """With ids and names as long as on Lambda."""
     lines = []
-    monkeypatch.setattr("handlers.domain.metrics._print", lines.append)
+    monkeypatch.setattr("handlers.common.metrics._print", lines.append)
     monkeypatch.setattr("tests.inprocess.functions._Context.aws_request_id", str(uuid4()))
     monkeypatch.setenv("POWERTOOLS_SERVICE_NAME", "cobrar-pagamento")
     monkeypatch.setenv("_X_AMZN_TRACE_ID", f"Root=1-{'a' * 8}-{'a' * 24}")

@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
-from handlers.domain.metrics import GATEWAY_SERVICE, Metric
-from handlers.domain.sagas import MACHINES
+from handlers.common.metrics import GATEWAY_SERVICE, Metric
+from handlers.saga.sagas import MACHINES
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence

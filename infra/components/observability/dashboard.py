@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from handlers.domain.metrics import Metric
+from handlers.common.metrics import Metric
 from infra.components.observability.alarms import RUNBOOK
 
 if TYPE_CHECKING:

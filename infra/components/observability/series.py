@@ -9,9 +9,9 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from handlers.common.metrics import FUNCTION_DIMENSION, NAMESPACE, STACK_DIMENSION, Metric
 from handlers.deciding.decisions import DECISIONS_INDEX
-from handlers.domain.cases import CASES_INDEX
-from handlers.domain.metrics import FUNCTION_DIMENSION, NAMESPACE, STACK_DIMENSION, Metric
+from handlers.order.cases import CASES_INDEX
 from infra.names import ACTIVE_INDEX, API_STAGE, CHECKS_INDEX, CUSTOMER_INDEX, PENDING_INDEX, TIME_INDEX
 
 if TYPE_CHECKING:

@@ -14,7 +14,7 @@ import botocore.session
 import urllib3
 from botocore.config import Config
 
-from handlers.domain.environment import GATEWAY_TIME_SCALE, TIME_SCALE
+from handlers.common.environment import GATEWAY_TIME_SCALE, TIME_SCALE
 from infra.local.aws.launcher import EXPRESS_PATH, RETURN_VALUES_PATH, WORKERS_PATH
 from infra.local.aws.strict import refuse_what_aws_refuses
 from infra.local.errors import EmbeddedStackError

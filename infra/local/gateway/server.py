@@ -37,7 +37,7 @@ from urllib.parse import parse_qs, urlsplit
 
 import click
 
-from handlers.domain.credentials import CHARGE, LOOK_UP, REFUND
+from handlers.payments.credentials import CHARGE, LOOK_UP, REFUND
 from infra.local.gateway import bank_pages
 from infra.local.gateway.answers import UNAVAILABLE, Answer, RefusedError
 from infra.local.gateway.core import Gateway

@@ -8,14 +8,14 @@ from typing import TYPE_CHECKING
 
 from handlers.cancellation import rules
 from handlers.deciding.decisions import Answer, Choice, Decision, Entry
-from handlers.domain.first_release import OLD_GATEWAY
-from handlers.domain.orders import ORDER_ID
-from handlers.domain.sale import Cancellation, Origin, Sale
-from infra.ops.cancellation.view import units_of
-from infra.ops.case_decisions import submit
+from handlers.order.first_release import OLD_GATEWAY
+from handlers.order.orders import ORDER_ID
+from handlers.order.sale import Cancellation, Origin, Sale
+from infra.ops.cases.case_decisions import submit
 from infra.ops.errors import CaseRefusedError, UnknownOrderError
-from infra.ops.facts import Facts, sale_of
-from infra.ops.order import Units
+from infra.ops.orders.cancellations import units_of
+from infra.ops.orders.facts import Facts, sale_of
+from infra.ops.orders.order import Units
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

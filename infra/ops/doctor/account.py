@@ -6,8 +6,8 @@ import os
 import re
 from typing import TYPE_CHECKING
 
-from infra.ops.alarms_view import look_at_alarms
 from infra.ops.doctor.findings import Finding, Result, Target
+from infra.ops.health.alarms_view import look_at_alarms
 from infra.settings import SettingsError
 
 if TYPE_CHECKING:

@@ -6,19 +6,19 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from botocore.exceptions import ClientError
 
-from handlers.domain.aws import error_code
-from handlers.domain.errors import CartaoRecusadoError, ConflitoTransitorioError, GatewayIndisponivelError
-from handlers.domain.json_text import json_object
-from handlers.domain.sagas import EXPRESS
-from handlers.domain.status import StepName
-from infra.ops.history import UNNAMED
+from handlers.common.aws import error_code
+from handlers.common.json_text import json_object
+from handlers.order.errors import CartaoRecusadoError, ConflitoTransitorioError, GatewayIndisponivelError
+from handlers.order.status import StepName
+from handlers.saga.sagas import EXPRESS
+from infra.ops.orders.history import UNNAMED
 from infra.order_saga.definition import ORDER_SAGA
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from infra.ops.doctor.findings import Target
-    from infra.ops.history import Execution
+    from infra.ops.orders.history import Execution
 
 _CLOCK_SKEW_SECONDS: Final = 300
 _NOT_FINAL: Final = {one.__name__ for one in (CartaoRecusadoError, ConflitoTransitorioError, GatewayIndisponivelError)}

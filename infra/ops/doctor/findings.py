@@ -10,9 +10,9 @@ from typing import TYPE_CHECKING, Any, Final
 
 from botocore.exceptions import BotoCoreError, ClientError
 
-from handlers.domain.aws import denial, error_code
-from infra.ops.deployed_saga import deployed_express
+from handlers.common.aws import denial, error_code
 from infra.ops.errors import OpsError
+from infra.ops.health.deployed_saga import deployed_express
 from infra.settings import Settings, SettingsError, load
 from policies.stack import Stack
 

@@ -6,9 +6,9 @@ import json
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from handlers.domain import environment
-from handlers.domain.status import StepName
+from handlers.common import environment
 from handlers.key_check.report import SOURCE, KeyMode, KeyReport, KeyState
+from handlers.order.status import StepName
 from infra.ops.doctor.findings import Finding, Result, Target
 
 if TYPE_CHECKING:

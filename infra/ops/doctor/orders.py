@@ -8,25 +8,25 @@ from dataclasses import dataclass, field, replace
 from itertools import chain
 from typing import TYPE_CHECKING, Any, Final
 
-from handlers.domain.errors import PagamentoExpiradoError
-from handlers.domain.gateway import Refusal
-from handlers.domain.gateways import kind_of
-from handlers.domain.status import Status
+from handlers.order.errors import PagamentoExpiradoError
+from handlers.order.gateway import Refusal
+from handlers.order.status import Status
+from handlers.payments.gateways import kind_of
 from infra.ops.doctor import causes
 from infra.ops.doctor.findings import Finding, Result, Target
 from infra.ops.doctor.product import PRICE_CENTS, UNITS, temporary_product
 from infra.ops.errors import FrontDoorError
-from infra.ops.facts import Facts
 from infra.ops.front_door import FrontDoor, Reply
-from infra.ops.history import read_execution
+from infra.ops.orders.facts import Facts
+from infra.ops.orders.history import read_execution
 from infra.settings import Authorizer
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
     from infra.ops.doctor.keys import KeyCheck
-    from infra.ops.facts import OrderRow
-    from infra.ops.history import Execution
+    from infra.ops.orders.facts import OrderRow
+    from infra.ops.orders.history import Execution
 
 ORDER_SECONDS: Final = 60
 LOG_SECONDS: Final = 15

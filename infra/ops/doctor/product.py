@@ -8,16 +8,16 @@ from contextlib import contextmanager
 from string import ascii_lowercase
 from typing import TYPE_CHECKING, Final
 
-from handlers.domain.basket import TEST_SKU, TEST_SKU_LETTERS, TEST_SKU_PREFIX
-from handlers.domain.clock import iso
-from handlers.domain.stock import PRICE_GRACE_SECONDS
-from handlers.domain.table import n, s
-from infra.ops.facts import Facts
+from handlers.common.clock import iso
+from handlers.common.table import n, s
+from handlers.order.basket import TEST_SKU, TEST_SKU_LETTERS, TEST_SKU_PREFIX
+from handlers.stock.balances import PRICE_GRACE_SECONDS
+from infra.ops.orders.facts import Facts
 
 if TYPE_CHECKING:
     from collections.abc import Generator
 
-    from handlers.domain.table import Item
+    from handlers.common.table import Item
     from infra.ops.deployed_stack import DeployedStack
 
 PRICE_CENTS: Final = 1000

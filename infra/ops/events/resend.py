@@ -8,14 +8,14 @@ from dataclasses import dataclass, field
 from itertools import chain, islice
 from typing import TYPE_CHECKING, Any, Final
 
-from handlers.domain.clock import iso
-from handlers.domain.json_text import json_object
-from handlers.domain.status import Status
-from handlers.domain.table import Table
+from handlers.common.clock import iso
+from handlers.common.json_text import json_object
+from handlers.common.table import Table
 from handlers.events.relay import MOST_ORDERS
+from handlers.order.status import Status
 from infra.names import TIME_INDEX
 from infra.ops.errors import OpsError, UnknownOrderError
-from infra.ops.facts import Facts
+from infra.ops.orders.facts import Facts
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Sequence

@@ -7,19 +7,19 @@ import time
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Final
 
-from handlers.domain.clock import iso
-from handlers.domain.reservations import Reservations, ReservationState
-from handlers.domain.table import integer, n, optional_text, s
-from handlers.domain.transaction import attempts, write_together
+from handlers.common.clock import iso
+from handlers.common.table import integer, n, optional_text, s
+from handlers.common.transaction import attempts, write_together
+from handlers.stock.reservations import Reservations, ReservationState
 from infra.ops.errors import OpsError
-from infra.ops.facts import Facts, plain
 from infra.ops.inventory.receipts import movements_table, stock_table, unchanged
-from infra.ops.words import clean
+from infra.ops.orders.facts import Facts, plain
+from infra.ops.phrases.words import clean
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from handlers.domain.table import Item
+    from handlers.common.table import Item
     from infra.ops.deployed_stack import DeployedStack
 
 _PAUSE_SECONDS: Final = 0.25

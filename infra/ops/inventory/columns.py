@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from handlers.domain.sku import folded
+from handlers.order.sku import folded
 from infra.ops.inventory.sheets import FileError
 
 if TYPE_CHECKING:

@@ -8,19 +8,19 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import TYPE_CHECKING, Final, Literal, TypeVar
 
-from handlers.domain.clock import iso
-from handlers.domain.table import optional_integer
-from handlers.domain.transaction import attempts
+from handlers.common.clock import iso
+from handlers.common.table import optional_integer
+from handlers.common.transaction import attempts
 from infra.ops.errors import OpsError
-from infra.ops.facts import Facts
 from infra.ops.inventory.legacy import legacy_receipts
 from infra.ops.inventory.receipts import Receipt, StoredProduct, is_one_off, name_of_goods, one_off_name
 from infra.ops.inventory.values import likeness, without_zeros
+from infra.ops.orders.facts import Facts
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Sequence
 
-    from handlers.domain.clock import Clock
+    from handlers.common.clock import Clock
     from infra.ops.deployed_stack import DeployedStack
     from infra.ops.inventory.values import Goods
 

@@ -12,7 +12,7 @@ from infra.ops.inventory.columns import columns_of, description_of, is_header, i
 from infra.ops.inventory.rows import Classifier, Line
 from infra.ops.inventory.sheets import FileError, decode, is_workbook, text_rows
 from infra.ops.inventory.values import Goods, Notation, cents_in, notations, sku_in, units_in
-from infra.ops.words import clean
+from infra.ops.phrases.words import clean
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping

@@ -6,7 +6,7 @@ import io
 from itertools import product
 from typing import TYPE_CHECKING
 
-from handlers.domain.table import optional_integer
+from handlers.common.table import optional_integer
 from infra.ops.inventory.receipts import Receipt, name_of
 
 if TYPE_CHECKING:

@@ -15,9 +15,9 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from botocore.exceptions import ClientError
 
-from handlers.domain.aws import error_code
-from handlers.domain.table import Table, n, optional_integer, optional_text, s, text
-from handlers.domain.transaction import write_together
+from handlers.common.aws import error_code
+from handlers.common.table import Table, n, optional_integer, optional_text, s, text
+from handlers.common.transaction import write_together
 from infra.ops.inventory.values import without_zeros
 
 if TYPE_CHECKING:
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 
     from mypy_boto3_dynamodb.type_defs import TransactWriteItemTypeDef
 
-    from handlers.domain.table import Item
+    from handlers.common.table import Item
     from infra.ops.deployed_stack import DeployedStack
     from infra.ops.inventory.values import Goods
 

@@ -8,7 +8,7 @@ from decimal import Context, Decimal
 from functools import lru_cache
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from handlers.domain.sku import folded, valid_sku
+from handlers.order.sku import folded, valid_sku
 from infra.ops.inventory.sheets import Unusable
 
 if TYPE_CHECKING:

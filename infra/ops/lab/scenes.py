@@ -8,16 +8,16 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final
 
-from handlers.domain.errors import GatewayForaDoArError, PagamentoExpiradoError
-from handlers.domain.status import AWAIT_PAYMENT, Status
-from infra.ops.history import ASKING
-from infra.ops.timeline import Line, timeline
-from infra.ops.way_taken import STATIONS, by_express, mark_of
+from handlers.order.errors import GatewayForaDoArError, PagamentoExpiradoError
+from handlers.order.status import AWAIT_PAYMENT, Status
+from infra.ops.orders.history import ASKING
+from infra.ops.orders.timeline import Line, timeline
+from infra.ops.orders.way_taken import STATIONS, by_express, mark_of
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
-    from infra.ops.order import Order
+    from infra.ops.orders.order import Order
 
 _MOVES: Final[Mapping[str, Mapping[str, str]]] = {
     "reserve_done": {"stock": "held"},

@@ -6,13 +6,13 @@ import secrets
 from typing import TYPE_CHECKING, Any, Final
 
 from handlers.deciding.decisions import Answer, Choice
-from handlers.domain.status import StepName
-from infra.ops.case_decisions import decide_order
-from infra.ops.deployed_saga import attempts_to_undo
+from handlers.order.status import StepName
+from infra.ops.cases.case_decisions import decide_order
 from infra.ops.errors import FrontDoorError
-from infra.ops.facts import Facts
 from infra.ops.front_door import FrontDoor
-from infra.ops.goods import Goods, receive
+from infra.ops.health.deployed_saga import attempts_to_undo
+from infra.ops.inventory.goods import Goods, receive
+from infra.ops.orders.facts import Facts
 from infra.ops.simulated_gateway import switch_gateway, waiting_order
 
 if TYPE_CHECKING:

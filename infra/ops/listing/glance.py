@@ -7,24 +7,24 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import TYPE_CHECKING, Any, Final
 
-from handlers.domain.reservations import ReservationState
-from handlers.domain.status import Status
-from handlers.domain.waiting import Wait, waits_for
-from infra.ops.cancellation.view import verdict_after_sale
-from infra.ops.describe import VERDICTS
+from handlers.order.status import Status
+from handlers.order.waiting import Wait, waits_for
+from handlers.stock.reservations import ReservationState
 from infra.ops.errors import OpsError
-from infra.ops.facts import migrated, plain
-from infra.ops.money import money_of, pay_by
-from infra.ops.order import Order
+from infra.ops.orders.cancellations import verdict_after_sale
+from infra.ops.orders.describe import VERDICTS
+from infra.ops.orders.facts import migrated, plain
+from infra.ops.orders.money import money_of, pay_by
+from infra.ops.orders.order import Order
 from policies.people import LISTED_ATTRIBUTES
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
     from infra.ops.deployed_stack import DeployedStack
-    from infra.ops.facts import OrderRow
-    from infra.ops.money import Money
-    from infra.ops.order import Units
+    from infra.ops.orders.facts import OrderRow
+    from infra.ops.orders.money import Money
+    from infra.ops.orders.order import Units
 
 STEPS: Final = ("reserve", "charge", "confirm", "take", "settle", "refund", "release")
 _BATCH: Final = 100

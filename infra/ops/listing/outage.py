@@ -6,11 +6,11 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import TYPE_CHECKING
 
-from handlers.domain.cases import CASES_INDEX
-from handlers.domain.waiting import GatewayList
+from handlers.order.cases import CASES_INDEX
+from handlers.order.waiting import GatewayList
 from infra.ops.listing.glance import total_amount
 from infra.ops.listing.shelves import Shelf, oldest
-from infra.ops.words import Words
+from infra.ops.phrases.words import Words
 
 if TYPE_CHECKING:
     from infra.ops.deployed_stack import DeployedStack

@@ -6,8 +6,8 @@ import re
 import unicodedata
 from typing import TYPE_CHECKING, Final
 
-from handlers.domain.listing import customer_code
-from handlers.domain.orders import ORDER_ID
+from handlers.order.listing import customer_code
+from handlers.order.orders import ORDER_ID
 from infra.names import CUSTOMER_INDEX
 from infra.ops.listing.glance import glances
 from infra.ops.listing.shelves import ALWAYS, TABS, Entry, Listing, Shelf, Span, newest

@@ -6,8 +6,8 @@ import re
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from handlers.domain.cases import CASES_INDEX, CaseList
-from handlers.domain.status import Status
+from handlers.order.cases import CASES_INDEX, CaseList
+from handlers.order.status import Status
 from infra.names import CUSTOMER_INDEX, PENDING_INDEX, TIME_INDEX
 
 if TYPE_CHECKING:

@@ -8,24 +8,24 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from handlers.domain.basket import OrderLine, as_attribute
-from handlers.domain.cases import CaseList
-from handlers.domain.clock import iso
-from handlers.domain.first_release import OLD_GATEWAY
-from handlers.domain.gateway import RefundState, Refusal
-from handlers.domain.ledger import ChargeState, charge_from
-from handlers.domain.listing import search_text
-from handlers.domain.reservations import ReservationState
-from handlers.domain.status import ENDED_WITHOUT_A_SALE, Status
-from handlers.domain.table import MalformedItemError, integer, member, n, optional_text, s, submap, text
+from handlers.common.clock import iso
+from handlers.common.table import MalformedItemError, integer, member, n, optional_text, s, submap, text
+from handlers.order.basket import OrderLine, as_attribute
+from handlers.order.cases import CaseList
+from handlers.order.first_release import OLD_GATEWAY
+from handlers.order.gateway import RefundState, Refusal
+from handlers.order.ledger import ChargeState, charge_from
+from handlers.order.listing import search_text
+from handlers.order.status import ENDED_WITHOUT_A_SALE, Status
 from handlers.reconciliation.decisions import key_of_case
 from handlers.reconciliation.rows import CASE_ORIGIN, CaseReason
-from infra.ops.facts import plain
-from infra.ops.money import money_of
-from infra.ops.order import Pending
+from handlers.stock.reservations import ReservationState
+from infra.ops.orders.facts import plain
+from infra.ops.orders.money import money_of
+from infra.ops.orders.order import Pending
 
 if TYPE_CHECKING:
-    from handlers.domain.table import Item
+    from handlers.common.table import Item
 
 ATTRIBUTES: Final = (
     *("pedidoId", "sku", "quantidade", "valorCentavos", "status", "criadoEm", "atualizadoEm", "pendenteDesde"),

@@ -9,19 +9,19 @@ from dataclasses import dataclass, field
 from itertools import chain
 from typing import TYPE_CHECKING, Final
 
-from handlers.domain.reservations import ReservationState
-from handlers.domain.status import Status
-from handlers.domain.table import MalformedItemError, integer, member, submap, text
+from handlers.common.table import MalformedItemError, integer, member, submap, text
+from handlers.order.status import Status
+from handlers.stock.reservations import ReservationState
 from infra.ops.errors import OpsError
-from infra.ops.facts import plain
 from infra.ops.migration.orders import ATTRIBUTES, converted
 from infra.ops.migration.tables import MigrationTables, NotWrittenError, scan
-from infra.ops.money import money_of
+from infra.ops.orders.facts import plain
+from infra.ops.orders.money import money_of
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator
 
-    from handlers.domain.table import Item
+    from handlers.common.table import Item
     from infra.ops.deployed_stack import DeployedStack
 
 _AT_ONCE: Final = 8

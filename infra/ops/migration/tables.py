@@ -6,18 +6,18 @@ from typing import TYPE_CHECKING, Any
 
 from botocore.exceptions import ClientError
 
-from handlers.domain.aws import error_code
-from handlers.domain.executions import order_of_execution
-from handlers.domain.reservations import KEPT_SECONDS, Reservations, ReservationState
-from handlers.domain.table import Table, n, s, text
-from handlers.domain.transaction import attempts, write_together
+from handlers.common.aws import error_code
+from handlers.common.table import Table, n, s, text
+from handlers.common.transaction import attempts, write_together
+from handlers.saga.executions import order_of_execution
+from handlers.stock.reservations import KEPT_SECONDS, Reservations, ReservationState
 from infra.ops.migration.orders import REMOVED
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from handlers.domain.clock import Clock
-    from handlers.domain.table import Item
+    from handlers.common.clock import Clock
+    from handlers.common.table import Item
     from infra.ops.deployed_stack import DeployedStack
 
 

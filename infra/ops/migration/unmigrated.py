@@ -6,8 +6,8 @@ import time
 from itertools import islice
 from typing import TYPE_CHECKING, Final
 
-from handlers.domain.status import Status
-from handlers.domain.table import Table
+from handlers.common.table import Table
+from handlers.order.status import Status
 from handlers.reconciliation.rows import OrderIndex, ReconcilerRows
 
 if TYPE_CHECKING:

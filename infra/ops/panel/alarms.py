@@ -12,7 +12,7 @@ from markupsafe import Markup
 
 from infra import ROOT
 from infra.components.observability.alarms import RUNBOOK, section_of
-from infra.ops.alarms_view import ringing_alarms
+from infra.ops.health.alarms_view import ringing_alarms
 from infra.ops.panel.context import panel, shared
 
 alarms = Blueprint("alarms", __name__)

@@ -11,6 +11,7 @@ from flask import Flask, abort, g, request
 from jinja2 import StrictUndefined
 from markupsafe import Markup
 
+from infra.ops.orders.way import OUT, UNDOES
 from infra.ops.panel.alarms import alarms
 from infra.ops.panel.cancel import cancel
 from infra.ops.panel.cases import cases
@@ -21,8 +22,7 @@ from infra.ops.panel.orders import orders
 from infra.ops.panel.pulse import gateway_pulse
 from infra.ops.panel.strip import strip
 from infra.ops.panel.trouble import trouble
-from infra.ops.way import OUT, UNDOES
-from infra.ops.words import ENGLISH, PORTUGUESE, Words
+from infra.ops.phrases.words import ENGLISH, PORTUGUESE, Words
 
 if TYPE_CHECKING:
     from flask import Response

@@ -7,7 +7,7 @@ from urllib.parse import quote
 
 if TYPE_CHECKING:
     from infra.ops.deployed_stack import DeployedStack
-    from infra.ops.describe import OrderView
+    from infra.ops.orders.describe import OrderView
 
 
 def execution_address(stack: DeployedStack, arn: str) -> str:

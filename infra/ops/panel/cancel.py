@@ -9,14 +9,14 @@ from flask import Blueprint, abort, g, redirect, render_template, request, url_f
 
 from handlers.deciding.decisions import Choice, Progress
 from infra.ops.cancellation.proposal import Proposal, propose, read_sale
-from infra.ops.case_decisions import decisions, may_decide, who_asks
+from infra.ops.cases.case_decisions import decisions, may_decide, who_asks
 from infra.ops.errors import CaseRefusedError, UnknownOrderError
 from infra.ops.panel.context import panel, shared
 
 if TYPE_CHECKING:
     from werkzeug import Response
 
-    from handlers.domain.sale import Sale
+    from handlers.order.sale import Sale
 
 cancel = Blueprint("cancel", __name__, url_prefix="/orders/<order_id>/cancel")
 

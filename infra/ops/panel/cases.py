@@ -11,14 +11,14 @@ from typing import TYPE_CHECKING, Final
 
 from flask import Blueprint, abort, g, redirect, render_template, request, url_for
 
+from handlers.common.clock import from_iso
 from handlers.deciding.decisions import MOST_ORDERS, Answer, Choice, Progress
-from handlers.domain.clock import from_iso
-from handlers.domain.orders import ORDER_ID
-from infra.ops.case_decisions import decide, decisions, may_decide, recent_decisions, who_asks
-from infra.ops.case_list import Group, read_cases
-from infra.ops.cases import AT_THE_GATEWAY, LEFT_OPEN, case_of, plan, refusal
+from handlers.order.orders import ORDER_ID
+from infra.ops.cases.case import AT_THE_GATEWAY, LEFT_OPEN, case_of, plan, refusal
+from infra.ops.cases.case_decisions import decide, decisions, may_decide, recent_decisions, who_asks
+from infra.ops.cases.case_list import Group, read_cases
 from infra.ops.errors import CaseRefusedError, UnknownOrderError
-from infra.ops.order import Pending, read_order
+from infra.ops.orders.order import Pending, read_order
 from infra.ops.panel.context import beside, panel, shared
 from infra.ops.panel.strip import strip_numbers, waiting_orders
 
@@ -28,8 +28,8 @@ if TYPE_CHECKING:
     from werkzeug import Response
 
     from handlers.deciding.decisions import Decision
-    from infra.ops.case_list import Cases
-    from infra.ops.cases import Case
+    from infra.ops.cases.case import Case
+    from infra.ops.cases.case_list import Cases
 
 cases = Blueprint("cases", __name__, url_prefix="/cases")
 

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from infra.ops.deployed_stack import DeployedStack
     from infra.ops.listing.shelves import Shelf, Span
     from infra.ops.panel.doors import Door
-    from infra.ops.words import Words
+    from infra.ops.phrases.words import Words
 
 T = TypeVar("T")
 Args = TypeVarTuple("Args")

@@ -12,16 +12,16 @@ from babel.dates import format_timedelta
 from flask import Blueprint, abort, g, redirect, render_template, request, url_for
 
 from infra.ops.errors import CaseRefusedError, UnknownOrderError
-from infra.ops.facts import Facts
 from infra.ops.front_door import FrontDoor
 from infra.ops.lab.scenes import scenes_of, stage_after
 from infra.ops.lab.stories import AMOUNT, BAGS, STORIES, order_of, place, story_of, try_again
-from infra.ops.money import pay_by
-from infra.ops.order import read_order
+from infra.ops.orders.facts import Facts
+from infra.ops.orders.money import pay_by
+from infra.ops.orders.order import read_order
+from infra.ops.orders.way import Way
+from infra.ops.orders.way_taken import turn_of
 from infra.ops.panel.context import panel, shared, words
 from infra.ops.simulated_gateway import is_switched_off, play_customer, switch_gateway
-from infra.ops.way import Way
-from infra.ops.way_taken import turn_of
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from werkzeug import Response
 
     from infra.ops.lab.scenes import Scene
-    from infra.ops.order import Order
+    from infra.ops.orders.order import Order
 
 lab = Blueprint("lab", __name__, url_prefix="/lab")
 

@@ -7,27 +7,27 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from flask import Blueprint, render_template
 
-from handlers.domain.orders import ORDER_ID
-from handlers.domain.sagas import CANCELLATION
+from handlers.order.orders import ORDER_ID
+from handlers.saga.sagas import CANCELLATION
 from infra.names import CUSTOMER_INDEX
-from infra.ops.describe import describe
 from infra.ops.errors import UnknownOrderError
 from infra.ops.listing.glance import Glance, glances
 from infra.ops.listing.shelves import ALWAYS, Shelf, newest
-from infra.ops.order import read_order
+from infra.ops.orders.describe import describe
+from infra.ops.orders.order import read_order
+from infra.ops.orders.way_taken import STATIONS, mark_of
 from infra.ops.panel.aws_console import execution_address, logs_address
 from infra.ops.panel.cancel import how_far
 from infra.ops.panel.context import panel, shared, words
-from infra.ops.way_taken import STATIONS, mark_of
 from infra.order_saga.cancellation import CANCELLATION_SAGA
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from infra.ops.deployed_stack import DeployedStack
-    from infra.ops.describe import OrderView
-    from infra.ops.timeline import Line
-    from infra.ops.words import Words
+    from infra.ops.orders.describe import OrderView
+    from infra.ops.orders.timeline import Line
+    from infra.ops.phrases.words import Words
 
 order = Blueprint("order", __name__)
 

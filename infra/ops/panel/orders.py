@@ -9,15 +9,15 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from flask import Blueprint, abort, redirect, render_template, request, url_for
 
-from handlers.domain.orders import ORDER_ID
-from infra.ops.case_list import read_cases
+from handlers.order.orders import ORDER_ID
+from infra.ops.cases.case_list import read_cases
 from infra.ops.listing.glance import STEPS, Glance, glances
 from infra.ops.listing.search import search
 from infra.ops.listing.shelves import ALWAYS, TABS, Listing, Span, newest, oldest
 from infra.ops.listing.tally import Count
 from infra.ops.panel.context import beside, shared
 from infra.ops.panel.strip import PERIODS, TIMELESS, counted, span_of, strip_numbers, waiting_orders
-from infra.ops.words import clean_sku
+from infra.ops.phrases.words import clean_sku
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from botocore.exceptions import BotoCoreError, ClientError
 
-from infra.ops.gateway_pulse import Pulse, read_pulse
+from infra.ops.health.gateway_pulse import Pulse, read_pulse
 from infra.ops.panel.context import shared
 
 if TYPE_CHECKING:

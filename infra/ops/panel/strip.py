@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING, Final, TypeVar
 
 from flask import Blueprint, current_app
 
-from handlers.domain.clock import iso
-from infra.ops.alarms_view import ringing_alarms
+from handlers.common.clock import iso
+from infra.ops.health.alarms_view import ringing_alarms
 from infra.ops.listing.outage import WaitingOrders, waiting_for_gateway
 from infra.ops.listing.shelves import ALWAYS, TABS, Span
 from infra.ops.listing.tally import Count

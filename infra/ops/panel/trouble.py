@@ -8,10 +8,10 @@ from botocore import exceptions as aws
 from flask import Blueprint, current_app, render_template
 from werkzeug.exceptions import HTTPException
 
-from handlers.domain.aws import error_code
+from handlers.common.aws import error_code
 from infra.ops.errors import OpsError, UnmigratedError
 from infra.ops.phrases import PHRASES
-from infra.ops.words import clean
+from infra.ops.phrases.words import clean
 
 trouble = Blueprint("trouble", __name__)
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from handlers.domain.sagas import MACHINES
+from handlers.saga.sagas import MACHINES
 
 PHRASES: Final = {
     "alarm": {

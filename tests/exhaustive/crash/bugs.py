@@ -11,18 +11,18 @@ from unittest.mock import patch
 import handlers.capture_payment
 import handlers.charge_payment
 import handlers.confirm_order
-import handlers.domain.payments
-from handlers.domain.errors import ErroInesperado, GatewayIndisponivelError
-from handlers.domain.gateway import Payment, PaymentRef, PaymentState, RefundState
-from handlers.domain.ledger import ChargeState, LedgerCharge, PaymentLedger
-from handlers.domain.orders import Orders
-from handlers.domain.payments import MoneyState
-from handlers.domain.reservations import Reservations
-from handlers.domain.stock import Release, Stock
-from handlers.domain.stripe import Stripe
-from handlers.domain.table import n, s
-from handlers.domain.transaction import write_together
+import handlers.payments.refunds
+from handlers.common.table import n, s
+from handlers.common.transaction import write_together
+from handlers.order.errors import ErroInesperado, GatewayIndisponivelError
+from handlers.order.gateway import Payment, PaymentRef, PaymentState, RefundState
+from handlers.order.ledger import ChargeState, LedgerCharge, PaymentLedger
+from handlers.order.orders import Orders
+from handlers.payments.refunds import MoneyState
+from handlers.payments.stripe import Stripe
 from handlers.reconciliation.rows import ReconcilerRows
+from handlers.stock.balances import Release, Stock
+from handlers.stock.reservations import Reservations
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -117,7 +117,7 @@ def _refunds_without_a_look() -> AbstractContextManager[Any]:
             raise ErroInesperado(order_id, refund.problem)
         return MoneyState.REFUNDED
 
-    return patch.object(handlers.domain.payments, "_give_back", give_back)
+    return patch.object(handlers.payments.refunds, "_give_back", give_back)
 
 
 def _refunds_a_confirmed_order() -> AbstractContextManager[Any]:

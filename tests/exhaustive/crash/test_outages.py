@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Final
 
 import pytest
 
-from handlers.domain.gateway import ANSWER_SECONDS, CHARGE_SECONDS
+from handlers.order.gateway import ANSWER_SECONDS, CHARGE_SECONDS
 from tests.inprocess.process import DEATHS, GATEWAY, Moment
 from tests.inprocess.scene import CANCEL, CAPTURE, CONFIRM, PREPARE, REFUND
 from tests.inprocess.world import HOUR, MINUTE, Order, World

@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, precondition, rule
 
 from handlers.deciding.decisions import Choice
-from handlers.domain.status import StepName
+from handlers.order.status import StepName
 from tests.inprocess.functions import CREATED, FUNCTIONS, ORDERS, PERSON
 from tests.inprocess.person import cases, decide
 from tests.inprocess.process import Moment, Process

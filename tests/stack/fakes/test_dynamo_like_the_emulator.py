@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any, cast
 import pytest
 from botocore.exceptions import ClientError
 
-from infra.ops.goods import Goods, new_product
+from infra.ops.inventory.goods import Goods, new_product
 from tests.exhaustive.crash.scenarios import SCENARIOS, run
 from tests.inprocess.functions import DECISIONS, ORDERS, RESERVATIONS, STOCK_TABLE
 from tests.inprocess.world import INDEXES, PRICE

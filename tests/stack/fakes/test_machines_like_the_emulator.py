@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from infra.local.running import on_emulator
-from infra.ops.history import read_execution
+from infra.ops.orders.history import read_execution
 from infra.order_saga.definition import ORDER_SAGA
 from sagaproof import compile_resumption
 from tests.inprocess.functions import HUMAN, ORDERS, RESOURCES, RESUMPTION

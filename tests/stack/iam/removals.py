@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Final
 
-from handlers.domain.status import Status, StepName
+from handlers.order.status import Status, StepName
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -10,7 +10,7 @@ import pytest
 import urllib3
 from click.testing import CliRunner
 
-from handlers.domain.basket import TEST_SKU
+from handlers.order.basket import TEST_SKU
 from infra.cli import main
 from infra.local.running import on_emulator
 from infra.ops.doctor import orders, product

@@ -17,9 +17,9 @@ from infra.local.processes import Guardian, choose_port
 from infra.local.running import on_emulator
 from infra.local.seed import create_boundary
 from infra.names import LOCAL
-from infra.ops.describe import describe
-from infra.ops.gateway_pulse import read_pulse
-from infra.ops.order import read_order
+from infra.ops.health.gateway_pulse import read_pulse
+from infra.ops.orders.describe import describe
+from infra.ops.orders.order import read_order
 from infra.ops.panel.app import create_app
 from infra.order_saga.permissions import ALL_ROLES
 from infra.settings import stack_file
@@ -32,7 +32,7 @@ from tests.unit.panel.test_doors import HOME, AnybodyAs
 if TYPE_CHECKING:
     from infra.acceptance.workbench import Workbench
     from infra.local.stack import EmbeddedStack
-    from infra.ops.describe import OrderView
+    from infra.ops.orders.describe import OrderView
 
 
 DEPLOYER = ("deployer-data", "deployer-roles", "deployer-pass", "deployer-code", "deployer-logs")

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from handlers.domain.status import Status
+from handlers.order.status import Status
 from infra.acceptance.workbench import AMOUNT_CENTS, INITIAL_STOCK
 from tests.stack.iam.removals import NOT_TRIED, REMOVALS, SLICE, Removal
 

@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from handlers.domain.basket import OrderLine, as_attribute
-from handlers.domain.clock import iso
-from handlers.domain.status import Status
+from handlers.common.clock import iso
+from handlers.order.basket import OrderLine, as_attribute
+from handlers.order.status import Status
 from infra.acceptance.workbench import INITIAL_STOCK, Workbench
 
 if TYPE_CHECKING:

@@ -15,7 +15,7 @@ import pytest
 
 from handlers.deciding.decisions import Answer, Choice
 from infra.acceptance.workbench import Workbench
-from infra.ops.case_decisions import decide_order
+from infra.ops.cases.case_decisions import decide_order
 from tests.stack.orders.holdings import Holdings
 
 if TYPE_CHECKING:

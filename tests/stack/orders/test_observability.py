@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Any, Final
 
 import pytest
 
-from handlers.domain.metrics import NAMESPACE
-from handlers.domain.status import StepName
+from handlers.common.metrics import NAMESPACE
+from handlers.order.status import StepName
 from infra.names import Names, step_base
 from tests.kit.emf import emitted, json_lines
 

@@ -9,7 +9,7 @@ from urllib.parse import urlsplit
 import pytest
 from playwright.sync_api import expect
 
-from infra.ops.goods import Goods, new_product
+from infra.ops.inventory.goods import Goods, new_product
 from infra.ops.lab.stories import SKU, place
 from infra.ops.panel.doors import signed_in
 from infra.ops.simulated_gateway import is_switched_off, switch_gateway

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Final
 import pytest
 from playwright.sync_api import expect
 
-from handlers.domain.status import StepName
+from handlers.order.status import StepName
 from infra.local.processes import choose_port
 from infra.names import LOCAL
 from infra.ops.deployed_stack import DeployedStack

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from playwright.sync_api import expect
 
-from handlers.domain.listing import customer_code
+from handlers.order.listing import customer_code
 from infra.local.processes import choose_port
 from infra.ops.listing import shelves
 from infra.ops.listing.search import search
@@ -20,7 +20,7 @@ from infra.ops.listing.shelves import ALWAYS, TABS, Span, newest
 from infra.ops.listing.tally import Count, Tally
 from infra.ops.panel import app
 from infra.ops.panel.server import serve_beside
-from infra.ops.words import Words
+from infra.ops.phrases.words import Words
 from tests.kit.crowd import crowd, order, put, reservation
 from tests.kit.stories import NOW
 from tests.stack.panel.visitor import flaws, next_update, tab_to

@@ -9,16 +9,16 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from handlers.domain.basket import OrderLine
-from handlers.domain.orders import Order, Orders, canonical_input
+from handlers.order.basket import OrderLine
+from handlers.order.orders import Order, Orders, canonical_input
 from infra.acceptance.workbench import AMOUNT_CENTS, INITIAL_STOCK
 from infra.names import Names
-from infra.ops.history import read_execution
+from infra.ops.orders.history import read_execution
 from sagaproof.asl import parse
 
 if TYPE_CHECKING:
     from infra.acceptance.workbench import Workbench
-    from infra.ops.history import Execution
+    from infra.ops.orders.history import Execution
     from sagaproof.asl import Definition
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, cast
 
-from handlers.domain.status import Status
+from handlers.order.status import Status
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -10,12 +10,12 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import TYPE_CHECKING
 
-from handlers.domain.status import FINAL, Status
+from handlers.order.status import FINAL, Status
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
-    from infra.ops.facts import GatewayPayment
+    from infra.ops.orders.facts import GatewayPayment
     from tests.tools.campaign.plan import Order
 
 

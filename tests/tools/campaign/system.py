@@ -10,18 +10,18 @@ from contextlib import ExitStack, suppress
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Final
 
+from handlers.common.environment import GATEWAY_TIME_SCALE as TIME_SCALE_VARIABLE
 from handlers.deciding.decisions import Answer, Choice
-from handlers.domain.environment import GATEWAY_TIME_SCALE as TIME_SCALE_VARIABLE
-from handlers.domain.reservations import reservation_from
+from handlers.stock.reservations import reservation_from
 from infra.acceptance.workbench import Workbench
 from infra.local.aws.emulator import double_express_runs
 from infra.local.running import embedded
-from infra.ops.case_decisions import decide_order
-from infra.ops.case_list import read_cases
+from infra.ops.cases.case_decisions import decide_order
+from infra.ops.cases.case_list import read_cases
+from infra.ops.cases.human_queue import leased_messages
 from infra.ops.errors import CaseRefusedError, FrontDoorError
 from infra.ops.events.tail import listen
-from infra.ops.goods import Goods, new_product
-from infra.ops.human_queue import leased_messages
+from infra.ops.inventory.goods import Goods, new_product
 from infra.ops.simulated_gateway import play_customer, waiting_order
 from tests.inprocess.cancelling import lines
 from tests.kit.books import items, price_left, restocked, scan

@@ -13,7 +13,7 @@ from hypothesis import seed as seeded
 from hypothesis import strategies as st
 
 from api.chalicelib.parsing import MAX_BODY_BYTES
-from handlers.domain.status import StepName
+from handlers.order.status import StepName
 
 if TYPE_CHECKING:
     from tests.tools.fuzz.tally import Tally

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Final
 
 from PIL import Image
 
-from handlers.domain.status import StepName
+from handlers.order.status import StepName
 from infra import ROOT
 from infra.acceptance.workbench import Workbench
 from infra.local.processes import choose_port

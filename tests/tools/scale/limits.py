@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
-from handlers.domain.gateway import CHARGE_SECONDS, CONNECT_SECONDS
+from handlers.order.gateway import CHARGE_SECONDS, CONNECT_SECONDS
 from infra.settings import Settings
 
 if TYPE_CHECKING:

@@ -7,7 +7,7 @@ from collections import Counter
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Final
 
-from handlers.domain.status import StepName
+from handlers.order.status import StepName
 from infra.components.functions import memory_mb
 from infra.names import step_base
 from sagaproof.cost import START_AND_END

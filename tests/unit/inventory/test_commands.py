@@ -7,8 +7,8 @@ import shlex
 import pytest
 from botocore.exceptions import ReadTimeoutError
 
-from infra.ops.goods import Goods, new_product, receive
 from infra.ops.inventory.adjustments import Request, adjust
+from infra.ops.inventory.goods import Goods, new_product, receive
 from tests.kit.dynamo import direct
 from tests.unit.inventory.warehouse import LOGIN, warehouse
 

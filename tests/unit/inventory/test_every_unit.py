@@ -7,7 +7,7 @@ from contextlib import suppress
 import pytest
 from botocore.exceptions import ReadTimeoutError
 
-from handlers.domain.errors import EstoqueInsuficienteError
+from handlers.order.errors import EstoqueInsuficienteError
 from tests.unit.inventory.warehouse import warehouse
 
 SKUS = ("CALÇA-38", "KIT 3 MEIAS", "01.002/3")

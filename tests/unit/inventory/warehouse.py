@@ -7,9 +7,9 @@ from unittest.mock import patch
 
 from click.testing import CliRunner
 
-from handlers.domain.basket import OrderLine
-from handlers.domain.reservations import Reservations
-from handlers.domain.stock import Stock
+from handlers.order.basket import OrderLine
+from handlers.stock.balances import Stock
+from handlers.stock.reservations import Reservations
 from infra.cli import main
 from infra.ops.deployed_stack import DeployedStack
 from tests.kit.dynamo import FakeDynamo
@@ -59,7 +59,7 @@ def warehouse(folder):
         patch("infra.ops.deployed_stack.aws", lambda _: shop.stack),
         patch("infra.ops.inventory.deliveries.ThreadPoolExecutor", lambda _: inline),
         patch("infra.ops.inventory.adjustments.time", clock),
-        patch("infra.ops.goods.time", clock),
-        patch("handlers.domain.transaction.time", clock),
+        patch("infra.ops.inventory.goods.time", clock),
+        patch("handlers.common.transaction.time", clock),
     ):
         yield shop

@@ -9,16 +9,16 @@ from typing import TYPE_CHECKING, Any, cast
 
 import pytest
 
-from handlers.domain.status import Status
+from handlers.order.status import Status
 from infra.cli import main
-from infra.ops.accounts import Entry
-from infra.ops.describe import describe
 from infra.ops.errors import UnknownOrderError
-from infra.ops.money import Money, money_of
-from infra.ops.order import read_order
+from infra.ops.orders.accounts import Entry
+from infra.ops.orders.describe import describe
+from infra.ops.orders.money import Money, money_of
+from infra.ops.orders.order import read_order
+from infra.ops.orders.tell import tell
 from infra.ops.phrases import PHRASES
-from infra.ops.tell import tell
-from infra.ops.words import PORTUGUESE, Words
+from infra.ops.phrases.words import PORTUGUESE, Words
 from policies.people import ORDER_ATTRIBUTES
 from tests.kit.stories import (
     CHARGED,
@@ -39,8 +39,8 @@ from tests.kit.stories import (
 if TYPE_CHECKING:
     import click
 
-    from infra.ops.describe import OrderView
-    from infra.ops.timeline import Line
+    from infra.ops.orders.describe import OrderView
+    from infra.ops.orders.timeline import Line
 
 
 SAID = {

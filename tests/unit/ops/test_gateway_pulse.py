@@ -11,9 +11,9 @@ from botocore.exceptions import EndpointConnectionError
 from flask import g, render_template_string
 
 from infra.ops.deployed_stack import DeployedStack
-from infra.ops.gateway_pulse import read_pulse
+from infra.ops.health.gateway_pulse import read_pulse
 from infra.ops.panel.app import create_app
-from infra.ops.words import ENGLISH, Words
+from infra.ops.phrases.words import ENGLISH, Words
 from tests.unit.panel.test_doors import AnybodyAs
 
 NOW = datetime(2026, 11, 27, 6, 12, 30, tzinfo=UTC)

@@ -7,8 +7,8 @@ from unittest.mock import patch
 
 import pytest
 
-from handlers.domain.basket import MOST_LINES, OrderLine
-from handlers.domain.listing import search_text
+from handlers.order.basket import MOST_LINES, OrderLine
+from handlers.order.listing import search_text
 from infra.ops.errors import OpsError
 from infra.ops.listing.glance import glances
 from tests.kit.stories import ID, STORIES, FakeAws, row_of, stack_of, typed, view_of

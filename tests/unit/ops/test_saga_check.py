@@ -7,8 +7,8 @@ import pytest
 from click.testing import CliRunner
 
 from infra.cli import main
-from infra.ops.deployed_saga import planned_express
 from infra.ops.deployed_stack import DeployedStack
+from infra.ops.health.deployed_saga import planned_express
 from infra.order_saga.machines import all_machines
 from sagaproof.judge import Verdict
 

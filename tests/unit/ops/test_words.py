@@ -12,22 +12,21 @@ import pytest
 from babel.messages.extract import extract_from_dir
 from babel.messages.pofile import read_po
 
-from handlers.domain import errors
-from handlers.domain.errors import CestaError
-from handlers.domain.sagas import MACHINES
-from handlers.domain.status import StepName
+from handlers.order import errors
+from handlers.order.errors import CestaError
+from handlers.order.status import StepName
 from handlers.reconciliation.rows import CaseReason
+from handlers.saga.sagas import MACHINES
 from infra.components.observability.alarms import section_of
 from infra.names import Names
-from infra.ops import words
-from infra.ops.alarms_view import expected_alarms
-from infra.ops.phrases import PHRASES
-from infra.ops.words import ENGLISH, MOMENT, PORTUGUESE, Words, clean
+from infra.ops.health.alarms_view import expected_alarms
+from infra.ops.phrases import PHRASES, words
+from infra.ops.phrases.words import ENGLISH, MOMENT, PORTUGUESE, Words, clean
 from infra.order_saga.machines import all_machines
 
 ABSTRACT = {"CestaError", "RefusalError", "TransientError"}
 NOW = datetime(2026, 8, 7, 13, 4, 11, tzinfo=UTC)
-HERE = Path(words.__file__).parent
+HERE = Path(words.__file__).parents[1]
 ENGLISH_ONLY = {"result", "warning", "mismatch"}
 """What only the commands say."""
 SAME_IN_BOTH = {"ok"}

@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 
 from infra.ops.lab.scenes import scenes_of
-from infra.ops.order import read_order
+from infra.ops.orders.order import read_order
 from infra.ops.panel.app import create_app
-from infra.ops.words import Words
+from infra.ops.phrases.words import Words
 from tests.kit.stories import ID, STORIES, stack_of
 from tests.unit.panel.test_doors import HOME, AnybodyAs
 

@@ -11,7 +11,7 @@ from urllib.parse import unquote
 import pytest
 
 from infra.ops.panel.app import create_app
-from infra.ops.words import PORTUGUESE, Words
+from infra.ops.phrases.words import PORTUGUESE, Words
 from tests.kit.stories import ID, STORIES, TOKEN, stack_of, view_of
 from tests.unit.panel.test_doors import HOME, AnybodyAs
 

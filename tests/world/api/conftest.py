@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any, TextIO, cast
 
 import pytest
 
-from handlers.domain import environment
+from handlers.common import environment
 from tests.inprocess.functions import installed
 from tests.inprocess.scene import Scene
 from tests.world.api.world import World

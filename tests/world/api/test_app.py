@@ -24,7 +24,7 @@ def test_loading_the_app_makes_no_client_and_needs_no_setting(monkeypatch: pytes
     def forbidden(*_: object, **__: object) -> NoReturn:
         raise AssertionError("an AWS client at import")
 
-    monkeypatch.setattr("handlers.domain.aws.new_client", forbidden)
+    monkeypatch.setattr("handlers.common.aws.new_client", forbidden)
     for name in ("ORDERS_TABLE", "CREATED_QUEUE_URL", "ORDER_MACHINE_ARN", "FAULT_INJECTION"):
         monkeypatch.delenv(name, raising=False)
     app = load_app(API_DIR)

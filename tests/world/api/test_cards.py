@@ -12,7 +12,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from handlers.domain.cards import card_numbers, has_card, has_token
+from handlers.common.cards import card_numbers, has_card, has_token
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -9,7 +9,7 @@ import pytest
 
 from api.chalicelib.cors import origins
 from api.chalicelib.http_request import owner
-from handlers.domain.listing import customer_code
+from handlers.order.listing import customer_code
 from tests.world.api.world import BODY, TOKEN, World, gateway_event
 
 if TYPE_CHECKING:

@@ -7,12 +7,12 @@ import json
 import pytest
 
 from api.chalicelib.order_status import message
-from handlers.domain.basket import OrderLine
-from handlers.domain.errors import EstoqueInsuficienteError, PrecoDivergenteError, SkuInexistenteError
-from handlers.domain.ledger import ChargeState, LedgerCharge
-from handlers.domain.orders import OrderSummary
-from handlers.domain.state import OrderState
-from handlers.domain.status import Status
+from handlers.order.basket import OrderLine
+from handlers.order.errors import EstoqueInsuficienteError, PrecoDivergenteError, SkuInexistenteError
+from handlers.order.ledger import ChargeState, LedgerCharge
+from handlers.order.orders import OrderSummary
+from handlers.order.state import OrderState
+from handlers.order.status import Status
 from tests.inprocess.functions import ORDERS
 from tests.inprocess.scene import charge as ledger_charge
 from tests.kit import contract

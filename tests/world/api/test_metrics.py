@@ -8,12 +8,13 @@ from typing import TYPE_CHECKING, Any, Final, cast
 
 import pytest
 
-from handlers.domain import environment, wiring
-from handlers.domain.clock import iso
-from handlers.domain.errors import CestaError
-from handlers.domain.metrics import NAMESPACE, UNITS, Metric, emit
-from handlers.domain.reservations import ReservationState
-from handlers.domain.status import Status
+from handlers.common import environment
+from handlers.common.clock import iso
+from handlers.common.metrics import NAMESPACE, UNITS, Metric, emit
+from handlers.order.errors import CestaError
+from handlers.order.status import Status
+from handlers.saga import wiring
+from handlers.stock.reservations import ReservationState
 from tests.gateway.without_fence import WithoutFence
 from tests.inprocess.cancelling import cancel
 from tests.inprocess.functions import HERE, installed

@@ -4,14 +4,14 @@ from dataclasses import replace
 
 import pytest
 
+from handlers.common import environment
 from handlers.deciding.decisions import Choice
-from handlers.domain import environment
-from handlers.domain.stripe import Stripe
+from handlers.payments.stripe import Stripe
 from infra.local.gateway.tokens import TOKENS, Behaviour
-from infra.ops.cases import plan
-from infra.ops.describe import describe
-from infra.ops.order import read_order
-from infra.ops.words import Words
+from infra.ops.cases.case import plan
+from infra.ops.orders.describe import describe
+from infra.ops.orders.order import read_order
+from infra.ops.phrases.words import Words
 from tests.inprocess.person import cases, decide
 from tests.inprocess.world import DAY, HOUR, MINUTE, PRICE
 from tests.world.api.test_doors import KEY, cognito, iam, pool

@@ -4,8 +4,8 @@ from unittest.mock import patch
 
 import pytest
 
+from handlers.common.metrics import Metric
 from handlers.deciding.decisions import Choice
-from handlers.domain.metrics import Metric
 from infra.local.gateway.answers import UNAVAILABLE
 from infra.local.gateway.tokens import TOKENS, Behaviour
 from infra.order_saga.kept import in_flight

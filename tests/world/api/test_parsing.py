@@ -17,7 +17,7 @@ from api.chalicelib.problems import (
     MalformedBodyError,
     ProblemError,
 )
-from handlers.domain.basket import MOST_LINES, OrderLine
+from handlers.order.basket import MOST_LINES, OrderLine
 
 JSON = "application/json"
 BODY: dict[str, object] = {

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from handlers.domain.status import Status
+from handlers.order.status import Status
 from tests.kit import contract
 from tests.world.api.world import API_DIR, BODY, TOKEN, URL, World, client_error, down, gateway_event
 

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, cast
 
 import pytest
 
-from handlers.domain.status import Status
+from handlers.order.status import Status
 from tests.world.api.world import BODY, TOKEN, World, client_error, down, execution_arn
 
 if TYPE_CHECKING:

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 from botocore.exceptions import ClientError, EndpointConnectionError
 
-from handlers.domain.executions import arn_of_execution
+from handlers.saga.executions import arn_of_execution
 from infra.rest_api.openapi import API_DIR as API_DIR  # for the tests
 from tests.inprocess.functions import API, MACHINE, ORDERS, STARTER, app, gateway_event
 

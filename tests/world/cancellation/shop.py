@@ -2,11 +2,11 @@
 
 from handlers.reconciliation.decisions import GATEWAY_SOURCE
 from infra.ops.cancellation.proposal import propose, read_sale
-from infra.ops.case_decisions import decisions
-from infra.ops.describe import describe
-from infra.ops.facts import plain
-from infra.ops.order import read_order
-from infra.ops.render import order_text
+from infra.ops.cases.case_decisions import decisions
+from infra.ops.orders.describe import describe
+from infra.ops.orders.facts import plain
+from infra.ops.orders.order import read_order
+from infra.ops.phrases.render import order_text
 from tests.inprocess import cancelling, person
 from tests.inprocess.cancelling import SHOP, body_of, lines, send
 from tests.inprocess.functions import CONCILIADOR, STOCK_TABLE

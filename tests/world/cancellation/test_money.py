@@ -6,8 +6,8 @@ from collections import Counter
 
 import pytest
 
+from handlers.common import environment
 from handlers.deciding.decisions import Choice
-from handlers.domain import environment
 from handlers.reconciliation.audit import AUDIT_SOURCE
 from tests.inprocess.cancelling import SHOP, send
 from tests.inprocess.functions import CONCILIADOR, RESERVATIONS, STOCK_TABLE

@@ -5,7 +5,7 @@ import json
 import pytest
 
 from infra.ops.errors import CaseRefusedError
-from infra.ops.facts import plain
+from infra.ops.orders.facts import plain
 from tests.inprocess.cancelling import send
 from tests.inprocess.functions import STOCK_TABLE
 from tests.inprocess.world import PRICE, Order

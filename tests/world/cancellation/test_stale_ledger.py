@@ -2,8 +2,8 @@
 
 import pytest
 
+from handlers.common.metrics import Metric
 from handlers.deciding.decisions import Choice
-from handlers.domain.metrics import Metric
 from tests.inprocess.process import Moment
 from tests.inprocess.scene import CAPTURE, REFUND
 from tests.inprocess.world import DAY, HOUR, PRICE

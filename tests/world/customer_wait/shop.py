@@ -7,9 +7,9 @@ from dataclasses import dataclass
 from types import SimpleNamespace
 from unittest.mock import patch
 
-from handlers.domain import environment
+from handlers.common import environment
 from infra.local.gateway.answers import UNAVAILABLE
-from infra.ops.facts import plain
+from infra.ops.orders.facts import plain
 from tests.inprocess.functions import API, DECIDER, HERE, gateway_event, installed
 from tests.inprocess.promises import Watch, broken_at_rest
 from tests.inprocess.world import HOUR, Order, World

@@ -6,10 +6,10 @@ from functools import partial
 
 import pytest
 
+from handlers.common.clock import from_iso
 from handlers.customer_wait.limits import LOOKS_PER_SECOND
-from handlers.domain.clock import from_iso
 from infra.local.gateway.answers import RefusedError
-from infra.ops.facts import plain
+from infra.ops.orders.facts import plain
 from tests.inprocess.functions import DECIDER, HERE, HUMAN
 from tests.inprocess.promises import broken_at_rest
 from tests.inprocess.traffic import Traffic

@@ -5,10 +5,10 @@ from types import SimpleNamespace
 
 import pytest
 
+from handlers.common.clock import from_iso
 from handlers.deciding.decisions import Choice
-from handlers.domain import ledger
-from handlers.domain.clock import from_iso
-from handlers.domain.gateways import Gateways
+from handlers.order import ledger
+from handlers.payments.gateways import Gateways
 from handlers.reconciliation.audit import AUDIT_SOURCE
 from infra.local.gateway.answers import RefusedError
 from infra.order_saga.kept import in_flight

@@ -5,9 +5,9 @@ from unittest.mock import patch
 
 import pytest
 
-from infra.ops.describe import describe
-from infra.ops.order import read_order
-from infra.ops.words import Words
+from infra.ops.orders.describe import describe
+from infra.ops.orders.order import read_order
+from infra.ops.phrases.words import Words
 from policies.people import CASE_ATTRIBUTES, LISTED_ATTRIBUTES, ORDER_ATTRIBUTES
 from tests.world.customer_wait.shop import BACK, Shop, Waiting
 

@@ -9,7 +9,7 @@ import urllib3
 from botocore.credentials import Credentials
 from botocore.exceptions import ClientError
 
-from handlers.domain.aws import denial
+from handlers.common.aws import denial
 from infra import ROOT
 from infra.ops.doctor import account, orders, permissions, quotas
 from infra.ops.doctor.checks import is_good, run_checks

@@ -9,8 +9,8 @@ from urllib.parse import urlencode
 import pytest
 
 from handlers import charge_payment
-from handlers.domain import wiring
-from handlers.domain.gateway import Traits
+from handlers.order.gateway import Traits
+from handlers.saga import wiring
 from infra.local.gateway.core import Gateway
 from infra.local.gateway.server import SimulatorServer
 from infra.ops.doctor.keys import KeyCheck

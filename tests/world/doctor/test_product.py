@@ -2,7 +2,7 @@
 
 import pytest
 
-from handlers.domain.basket import OrderLine, is_test_order
+from handlers.order.basket import OrderLine, is_test_order
 from policies.doctor import doctor
 from tests.kit.iam import Request, allowed_by
 from tests.policies.rules import PROD

@@ -6,7 +6,7 @@ from unittest.mock import patch
 
 import pytest
 
-from handlers.domain import environment
+from handlers.common import environment
 from tests.inprocess.cancelling import body_of, cancel
 from tests.inprocess.functions import API, CREATED, CREATED_DLQ, gateway_event, switch_lane
 from tests.inprocess.world import HOUR, MINUTE, Order, World

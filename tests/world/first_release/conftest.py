@@ -9,8 +9,8 @@ from click.testing import CliRunner
 
 from infra.cli import main
 from infra.local import running
-from infra.ops.facts import plain
 from infra.ops.migration import run, unmigrated
+from infra.ops.orders.facts import plain
 from tests.inprocess.functions import API, ORDERS, STOCK_TABLE, gateway_event, installed
 from tests.inprocess.scene import Scene
 

@@ -6,8 +6,8 @@ from itertools import count
 
 import pytest
 
-from handlers.domain.errors import ErroInesperado
-from infra.ops.facts import plain
+from handlers.order.errors import ErroInesperado
+from infra.ops.orders.facts import plain
 from infra.ops.panel.app import create_app
 from tests.inprocess.functions import ORDERS, RESERVATIONS, STOCK_TABLE
 from tests.inprocess.world import HOUR, Order

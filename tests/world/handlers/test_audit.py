@@ -9,11 +9,11 @@ from typing import Any
 
 import pytest
 
-from handlers.domain.errors import ErroInesperado
-from handlers.domain.status import Status
-from handlers.domain.stripe import Stripe
+from handlers.order.errors import ErroInesperado
+from handlers.order.status import Status
+from handlers.payments.stripe import Stripe
 from handlers.reconciliation.audit import AUDIT_SOURCE, Mismatch
-from infra.ops.audit import compare_books, gateways_in_use
+from infra.ops.cases.audit import compare_books, gateways_in_use
 from tests.inprocess.functions import CONCILIADOR
 from tests.inprocess.process import Moment
 from tests.inprocess.scene import AMOUNT, CANCEL, LOOK_UP, ORDER, Scene, charge, refunds
@@ -28,7 +28,7 @@ def audit(scene: Scene, **event: Any) -> dict[str, str]:
 
 
 def without_slices(monkeypatch):
-    monkeypatch.setattr("handlers.domain.wiring.Stripe", type("Older", (Stripe,), {"payments_between": None}))
+    monkeypatch.setattr("handlers.saga.wiring.Stripe", type("Older", (Stripe,), {"payments_between": None}))
 
 
 def test_an_order_that_went_well_and_one_that_was_undone_differ_in_nothing(scene: Scene) -> None:

@@ -4,7 +4,7 @@ import botocore.session
 import pytest
 from botocore.exceptions import DataNotFoundError
 
-from handlers.domain import aws
+from handlers.common import aws
 
 
 @pytest.mark.parametrize("service", ["dynamodb", "events", "lambda", "sqs", "ssm", "stepfunctions"])

@@ -12,9 +12,9 @@ from botocore.exceptions import ClientError
 from botocore.stub import Stubber
 from urllib3.exceptions import ProtocolError
 
-from handlers.domain import aws
-from handlers.domain.errors import CestaError
-from handlers.domain.ledger import PaymentLedger
+from handlers.common import aws
+from handlers.order.errors import CestaError
+from handlers.order.ledger import PaymentLedger
 from tests.inprocess.process import GATEWAY
 from tests.inprocess.scene import CARD, Scene
 

@@ -10,8 +10,10 @@ from typing import TYPE_CHECKING, Any, cast
 import pytest
 from botocore.exceptions import ClientError
 
-from handlers.domain import environment
-from handlers.domain.credentials import (
+from handlers.common import environment
+from handlers.order.errors import CestaError, ErroInesperado, GatewayIndisponivelError
+from handlers.order.gateway import PaymentRef
+from handlers.payments.credentials import (
     CHARGE,
     CREDENTIAL_SECONDS,
     LOOK_UP,
@@ -19,10 +21,8 @@ from handlers.domain.credentials import (
     GatewayCredentials,
     InvalidCredentialError,
 )
-from handlers.domain.errors import CestaError, ErroInesperado, GatewayIndisponivelError
-from handlers.domain.failures import as_cesta_error
-from handlers.domain.gateway import PaymentRef
-from handlers.domain.stripe import Stripe
+from handlers.payments.stripe import Stripe
+from handlers.saga.error_mapping import as_cesta_error
 from tests.gateway.test_stripe import Pool, answers
 from tests.inprocess.scene import CONFIRM, Scene
 

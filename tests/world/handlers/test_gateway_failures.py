@@ -4,15 +4,15 @@ from contextlib import suppress
 
 import pytest
 
-from handlers.domain.errors import (
+from handlers.order.errors import (
     CestaError,
     CobrancaIndefinidaError,
     ErroInesperado,
     GatewayIndisponivelError,
     RequisicaoRejeitadaError,
 )
-from handlers.domain.gateway import DOUBT_WINDOW_SECONDS
-from handlers.domain.status import Status
+from handlers.order.gateway import DOUBT_WINDOW_SECONDS
+from handlers.order.status import Status
 from infra.local.gateway.tokens import TOKENS, Behaviour, Step, Trouble
 from tests.inprocess.process import Moment
 from tests.inprocess.scene import AMOUNT, CANCEL, PREPARE

@@ -8,11 +8,11 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from handlers.domain import wiring
-from handlers.domain.clock import iso
-from handlers.domain.orders import Order, StoredOrder, canonical_input
-from handlers.domain.status import Status, allowed_from
-from handlers.domain.table import MalformedItemError
+from handlers.common.clock import iso
+from handlers.common.table import MalformedItemError
+from handlers.order.orders import Order, StoredOrder, canonical_input
+from handlers.order.status import Status, allowed_from
+from handlers.saga import wiring
 from tests.inprocess.functions import ORDERS
 from tests.inprocess.scene import AMOUNT, CARD, LINES, ORDER, SKU, Scene, charge
 from tests.inprocess.world import START
@@ -20,7 +20,7 @@ from tests.inprocess.world import START
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from handlers.domain.orders import Orders
+    from handlers.order.orders import Orders
 
 
 CREATED = "2026-07-25T17:20:00.000Z"

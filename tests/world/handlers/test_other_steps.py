@@ -6,9 +6,9 @@ from typing import Any
 
 import pytest
 
-from handlers.domain.errors import ConflitoTransitorioError, ErroInesperado
-from handlers.domain.reservations import ReservationState
-from handlers.domain.status import Status
+from handlers.order.errors import ConflitoTransitorioError, ErroInesperado
+from handlers.order.status import Status
+from handlers.stock.reservations import ReservationState
 from tests.inprocess.functions import ORDERS
 from tests.inprocess.process import Moment
 from tests.inprocess.scene import BALANCE, ORDER, UNITS, Scene, charge

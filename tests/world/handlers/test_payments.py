@@ -9,8 +9,7 @@ from typing import TYPE_CHECKING, Any, cast
 import pytest
 
 from handlers.deciding.decisions import Choice
-from handlers.domain import wiring
-from handlers.domain.errors import (
+from handlers.order.errors import (
     AutorizacaoVencidaError,
     CartaoRecusadoError,
     CestaError,
@@ -20,8 +19,9 @@ from handlers.domain.errors import (
     GatewayIndisponivelError,
     PedidoJaConfirmadoError,
 )
-from handlers.domain.reservations import ReservationState
-from handlers.domain.status import FINAL, Status
+from handlers.order.status import FINAL, Status
+from handlers.saga import wiring
+from handlers.stock.reservations import ReservationState
 from infra.local.gateway.tokens import TOKENS, Behaviour, Step, Trouble
 from tests.gateway.without_fence import WithoutFence
 from tests.inprocess.person import decide

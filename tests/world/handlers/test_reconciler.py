@@ -7,14 +7,15 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from handlers.domain import environment, wiring
-from handlers.domain.clock import iso
-from handlers.domain.errors import ConflitoTransitorioError, ErroInesperado
-from handlers.domain.executions import order_of_execution
-from handlers.domain.reservations import ReservationState
-from handlers.domain.status import Status
+from handlers.common import environment
+from handlers.common.clock import iso
+from handlers.order.errors import ConflitoTransitorioError, ErroInesperado
+from handlers.order.status import Status
 from handlers.reconciliation.decisions import MOST_RESENDS
 from handlers.reconciliation.round import MOST_ORDERS
+from handlers.saga import wiring
+from handlers.saga.executions import order_of_execution
+from handlers.stock.reservations import ReservationState
 from tests.inprocess.functions import CONCILIADOR, CREATED, MACHINE, ORDERS, RESUMPTION
 from tests.inprocess.process import Moment
 from tests.inprocess.scene import CARD, ORDER, Scene, charge

@@ -6,10 +6,10 @@ from typing import TYPE_CHECKING, Any, cast
 
 import pytest
 
-from handlers.domain import wiring
-from handlers.domain.errors import ErroInesperado
-from handlers.domain.status import Status
+from handlers.order.errors import ErroInesperado
+from handlers.order.status import Status
 from handlers.reconciliation.decisions import GATEWAY_SOURCE
+from handlers.saga import wiring
 from infra.local.gateway.tokens import TOKENS, Behaviour
 from tests.gateway.without_fence import WithoutFence
 from tests.inprocess.functions import CONCILIADOR
@@ -18,7 +18,7 @@ from tests.inprocess.scene import AMOUNT, LOOK_UP, ORDER, REFUNDS, Scene, charge
 from tests.inprocess.world import DAY, HOUR, START
 
 if TYPE_CHECKING:
-    from handlers.domain.gateway import PaymentRef
+    from handlers.order.gateway import PaymentRef
 
 
 UNDONE = (Status.FALHOU_COMPENSADO, Status.FALHOU_SEM_RESERVA)

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from handlers.domain.status import Status
+from handlers.order.status import Status
 from tests.inprocess.functions import CONCILIADOR, RESUMPTION
 from tests.inprocess.process import Call, Moment
 from tests.inprocess.scene import Scene, charge

@@ -16,8 +16,9 @@ from hypothesis import strategies as st
 
 from api.chalicelib import logs
 from handlers import reconciler
-from handlers.domain import redaction, runtime
-from handlers.domain.redaction import CARD_REMOVED, TOKEN_REMOVED, mask, serialize
+from handlers.common import redaction
+from handlers.common.redaction import CARD_REMOVED, TOKEN_REMOVED, mask, serialize
+from handlers.saga import runtime
 from tests.kit.texts import CHARACTERS
 
 if TYPE_CHECKING:

@@ -21,9 +21,11 @@ from botocore.exceptions import (
     ReadTimeoutError,
 )
 
-from handlers.domain import environment, runtime
-from handlers.domain.basket import OrderLine
-from handlers.domain.errors import (
+from handlers.common import environment
+from handlers.common.settings import SettingError, flag, required, seconds, time_scale
+from handlers.common.table import MalformedItemError
+from handlers.order.basket import OrderLine
+from handlers.order.errors import (
     CartaoRecusadoError,
     CestaError,
     CobrancaIndefinidaError,
@@ -31,11 +33,10 @@ from handlers.domain.errors import (
     ErroInesperado,
     GatewayIndisponivelError,
 )
-from handlers.domain.event import StepEvent, parse
-from handlers.domain.failures import as_cesta_error
-from handlers.domain.settings import SettingError, flag, required, seconds, time_scale
-from handlers.domain.status import StepName
-from handlers.domain.table import MalformedItemError
+from handlers.order.status import StepName
+from handlers.saga import runtime
+from handlers.saga.error_mapping import as_cesta_error
+from handlers.saga.event import StepEvent, parse
 from tests.kit.emf import emitted, json_lines
 
 if TYPE_CHECKING:

@@ -11,10 +11,11 @@ from botocore.exceptions import ClientError
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from handlers.domain import transaction
-from handlers.domain.basket import MOST_LINES, OrderLine
-from handlers.domain.clock import iso
-from handlers.domain.errors import (
+from handlers.common import transaction
+from handlers.common.clock import iso
+from handlers.common.table import MalformedItemError
+from handlers.order.basket import MOST_LINES, OrderLine
+from handlers.order.errors import (
     CestaError,
     ConflitoTransitorioError,
     ErroInesperado,
@@ -23,15 +24,14 @@ from handlers.domain.errors import (
     ReservaCanceladaError,
     SkuInexistenteError,
 )
-from handlers.domain.reservations import KEPT_SECONDS, Reservations
-from handlers.domain.stock import PRICE_GRACE_SECONDS, Release, Stock
-from handlers.domain.table import MalformedItemError
+from handlers.stock.balances import PRICE_GRACE_SECONDS, Release, Stock
+from handlers.stock.reservations import KEPT_SECONDS, Reservations
 from tests.kit.dynamo import FakeDynamo, InTheWayError
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
-    from handlers.domain.errors import RefusalError
+    from handlers.order.errors import RefusalError
 
 
 NOW: Final = 1_785_000_000

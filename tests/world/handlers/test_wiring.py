@@ -7,8 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from handlers.domain import environment, wiring
-from handlers.domain.errors import ErroInesperado
+from handlers.common import environment
+from handlers.order.errors import ErroInesperado
+from handlers.saga import wiring
 from tests.inprocess.process import Moment
 from tests.inprocess.scene import BALANCE, Scene
 

@@ -11,16 +11,17 @@ from click.testing import CliRunner
 
 from handlers.deciding.decisions import MOST_ORDERS, Answer, Choice, Decision, Entry, Progress
 from handlers.deciding.run import AT_ONCE, TIMEOUT_SECONDS
-from handlers.domain.status import Status
+from handlers.order.status import Status
 from handlers.reconciliation.audit import Difference, Mismatch
 from infra.cli import main
-from infra.ops import case_decisions, deployed_stack, human_queue
-from infra.ops.case_decisions import decide, decide_order, decisions
-from infra.ops.case_list import read_cases
-from infra.ops.cases import Step, plan
-from infra.ops.describe import describe
+from infra.ops import deployed_stack
+from infra.ops.cases import case_decisions, human_queue
+from infra.ops.cases.case import Step, plan
+from infra.ops.cases.case_decisions import decide, decide_order, decisions
+from infra.ops.cases.case_list import read_cases
 from infra.ops.errors import CaseRefusedError
-from infra.ops.order import Pending, read_order
+from infra.ops.orders.describe import describe
+from infra.ops.orders.order import Pending, read_order
 from tests.inprocess.functions import DECIDER, DECISIONS, FUNCTIONS, HUMAN, ORDERS, RESUMPTION, body_of, installed
 from tests.inprocess.process import Moment
 from tests.inprocess.promises import broken_at_rest
@@ -32,7 +33,7 @@ if TYPE_CHECKING:
 
     from click.testing import Result
 
-    from infra.ops.cases import Case
+    from infra.ops.cases.case import Case
     from tests.inprocess.process import Call
 
 

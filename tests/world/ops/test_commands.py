@@ -10,13 +10,14 @@ import pytest
 from botocore.exceptions import ClientError, NoCredentialsError
 from click.testing import CliRunner
 
-from handlers.domain.clock import iso
-from handlers.domain.errors import SkuInexistenteError
-from handlers.domain.reservations import ReservationState
+from handlers.common.clock import iso
+from handlers.order.errors import SkuInexistenteError
+from handlers.stock.reservations import ReservationState
 from infra.cli import main
 from infra.local import running
 from infra.names import LOCAL
-from infra.ops import deployed_stack, stock_view
+from infra.ops import deployed_stack
+from infra.ops.inventory import stock_view
 from tests.inprocess.functions import ORDERS, RESERVATIONS, STOCK_TABLE, installed
 from tests.inprocess.scene import SKU, Scene
 from tests.inprocess.world import PRICE, START

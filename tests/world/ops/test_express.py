@@ -5,17 +5,17 @@ from datetime import UTC, datetime
 
 import pytest
 
+from handlers.common.environment import GATEWAY_WAIT_MINUTES, WAREHOUSE
 from handlers.deciding.decisions import Choice
-from handlers.domain.environment import GATEWAY_WAIT_MINUTES, WAREHOUSE
 from infra.local.gateway.answers import UNAVAILABLE
-from infra.ops.cases import case_of
-from infra.ops.describe import describe
+from infra.ops.cases.case import case_of
 from infra.ops.errors import CaseRefusedError
 from infra.ops.lab.scenes import scenes_of
-from infra.ops.order import read_order
+from infra.ops.orders.describe import describe
+from infra.ops.orders.order import read_order
+from infra.ops.orders.way import OUT, STATIONS
 from infra.ops.panel.app import create_app
-from infra.ops.way import OUT, STATIONS
-from infra.ops.words import PORTUGUESE, Words
+from infra.ops.phrases.words import PORTUGUESE, Words
 from tests.inprocess.functions import CREATED, installed
 from tests.inprocess.world import DAY, Order
 from tests.kit.stories import stack_of

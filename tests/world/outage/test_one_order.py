@@ -6,13 +6,14 @@ from unittest.mock import patch
 
 import pytest
 
+from handlers.common import environment
+from handlers.common.clock import iso
+from handlers.common.metrics import Metric
 from handlers.deciding.decisions import Choice
-from handlers.domain import environment, wiring
-from handlers.domain.basket import TEST_SKU_LETTERS, TEST_SKU_PREFIX
-from handlers.domain.clock import iso
-from handlers.domain.errors import GatewayIndisponivelError
-from handlers.domain.gateways import Gateways
-from handlers.domain.metrics import Metric
+from handlers.order.basket import TEST_SKU_LETTERS, TEST_SKU_PREFIX
+from handlers.order.errors import GatewayIndisponivelError
+from handlers.payments.gateways import Gateways
+from handlers.saga import wiring
 from infra.local.gateway.answers import UNAVAILABLE
 from infra.order_saga.kept import in_flight
 from tests.exhaustive.crash.scenarios import SCENARIOS, Scenario, run
@@ -203,7 +204,7 @@ def test_a_dead_order_that_is_resumed_during_the_outage_waits_too():
 
 def test_a_waiting_capture_is_no_case_and_the_alarm_lasts_as_long_as_it_waits():
     world, seen = Outage(CAPTURE, 6 * HOUR, jitter=1), {}
-    with patch("handlers.domain.metrics._write", lambda metric, value, *_: seen.update({metric: value})):
+    with patch("handlers.common.metrics._write", lambda metric, value, *_: seen.update({metric: value})):
         world.after(20)
         world.round()
         assert seen[Metric.ORDERS_WAITING] == 0
@@ -220,7 +221,7 @@ def test_a_waiting_capture_is_no_case_and_the_alarm_lasts_as_long_as_it_waits():
 def test_a_good_round_reports_no_failures_so_that_their_alarm_ends_before_the_outages():
     world, seen = Outage(CAPTURE), {}
     world.ends("CONFIRMADO")
-    with patch("handlers.domain.metrics._write", lambda metric, value, *_: seen.update({metric: value})):
+    with patch("handlers.common.metrics._write", lambda metric, value, *_: seen.update({metric: value})):
         world.round()
     assert seen[Metric.RECONCILIATIONS_FAILED] == 0
 

@@ -5,9 +5,9 @@ from unittest.mock import patch
 
 import pytest
 
+from handlers.common import environment
 from handlers.customer_wait.rows import Waits
-from handlers.domain import environment
-from handlers.domain.basket import TEST_SKU_LETTERS, TEST_SKU_PREFIX
+from handlers.order.basket import TEST_SKU_LETTERS, TEST_SKU_PREFIX
 from tests.inprocess.functions import CREATED, CREATED_DLQ, ORDERS
 from tests.inprocess.promises import broken_at_rest, reservations
 from tests.inprocess.world import DAY, HOUR, MINUTE, START, Order

@@ -9,8 +9,8 @@ from functools import cached_property
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
-from handlers.domain.credentials import REFUND
-from handlers.domain.gateway import CHARGE_SECONDS
+from handlers.order.gateway import CHARGE_SECONDS
+from handlers.payments.credentials import REFUND
 from infra.local.aws import worker_env
 from infra.local.aws.kinds import repack
 from tests.kit.books import scan

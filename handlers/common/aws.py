@@ -1,0 +1,161 @@
+"""The AWS clients of this process. Each is made once: by `initialise`, or when it is first used.
+
+Outside Lambda nothing is made at import, because the Pulumi program imports the API just to read its routes.
+"""
+
+from __future__ import annotations
+
+import gc
+import gzip
+import json
+import logging
+import os
+import re
+import threading
+from functools import cache
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, Final
+
+import botocore.session
+from botocore.config import Config
+from botocore.loaders import JSONFileLoader, Loader
+
+from handlers import GC_THRESHOLDS, ON_LAMBDA
+from handlers.common import environment
+
+if TYPE_CHECKING:
+    from botocore.exceptions import ClientError
+    from mypy_boto3_dynamodb import DynamoDBClient
+    from mypy_boto3_events import EventBridgeClient
+    from mypy_boto3_lambda import LambdaClient
+    from mypy_boto3_sqs import SQSClient
+    from mypy_boto3_ssm import SSMClient
+    from mypy_boto3_stepfunctions import SFNClient
+
+LIMITS: Final = Config(
+    connect_timeout=1, read_timeout=2, retries={"mode": "standard", "total_max_attempts": 2}, max_pool_connections=20
+)
+"""Short enough that an answer, or the lack of one, is known before the function times out."""
+CONFIG: Final = LIMITS.merge(Config(user_agent=f"Botocore/{botocore.__version__}"))
+"""botocore would build its own User-Agent twice for each request, in a fifth of the request's processor time."""
+
+for _name in ("boto3", "botocore", "urllib3"):
+    # At DEBUG they log whole requests and answers, with the card token.
+    logging.getLogger(_name).setLevel(logging.INFO)
+
+# Threads may share a client, but may not create clients from one session at the same time.
+_lock: Final = threading.Lock()
+
+
+@cache
+def dynamodb() -> DynamoDBClient:
+    """The DynamoDB client."""
+    with _lock:
+        return new_client("dynamodb", config=CONFIG)
+
+
+@cache
+def events() -> EventBridgeClient:
+    """The EventBridge client."""
+    with _lock:
+        return new_client("events", config=CONFIG)
+
+
+@cache
+def sqs() -> SQSClient:
+    """The SQS client."""
+    with _lock:
+        return new_client("sqs", config=CONFIG)
+
+
+@cache
+def ssm() -> SSMClient:
+    """The Systems Manager client, for its Parameter Store."""
+    with _lock:
+        return new_client("ssm", config=CONFIG)
+
+
+@cache
+def stepfunctions() -> SFNClient:
+    """The Step Functions client."""
+    with _lock:
+        return new_client("stepfunctions", config=CONFIG)
+
+
+@cache
+def functions() -> LambdaClient:
+    """The Lambda client."""
+    with _lock:
+        return new_client("lambda", config=CONFIG)
+
+
+def initialise() -> None:
+    """End Lambda's initialisation: make the clients of the function's ordinary work, so that its first call need not.
+
+    An entry point's module calls this. A function has only the variables that it reads, so they say what it calls.
+    """
+    if not ON_LAMBDA:
+        return
+    dynamodb()
+    for variable, client in (
+        (environment.CREATED_QUEUE_URL, sqs),
+        (environment.HUMAN_QUEUE_URL, sqs),
+        (environment.ORDER_MACHINE_ARN, stepfunctions),
+        (environment.GATEWAY_PARAMETERS, ssm),
+        (environment.EVENT_BUS, events),
+    ):
+        if variable in os.environ:
+            client()
+    # What exists now lives as long as the process: no collection needs to look at it.
+    gc.freeze()
+    gc.set_threshold(*GC_THRESHOLDS)
+
+
+def new_client(service: str, *, config: Config) -> Any:
+    """Like ``boto3.client``, without the time to import boto3 at each cold start."""
+    return _session().create_client(service, config=config)
+
+
+@cache
+def _session() -> botocore.session.Session:
+    session = botocore.session.get_session()
+    paths = session.get_component("data_loader").search_paths
+    session.register_component("data_loader", _Models(paths, _ModelFiles(), include_default_search_paths=False))
+    return session
+
+
+class _Models(Loader):
+    """botocore's own looks into the folders of all 400 services, twice, to know that the one asked for exists."""
+
+    def list_available_services(self, type_name: str) -> list[str]:  # noqa: ARG002 - botocore names it
+        return [name for path in self.search_paths if Path(path).is_dir() for name in os.listdir(path)]  # noqa: PTH208
+
+
+class _ModelFiles(JSONFileLoader):
+    """botocore's own makes each object an `OrderedDict`, which takes twice as long. Any other format is left to it."""
+
+    def load_file(self, file_path: str) -> Any:
+        if (plain := Path(f"{file_path}.json")).is_file():
+            return json.loads(plain.read_bytes())
+        if (packed := Path(f"{file_path}.json.gz")).is_file():
+            return json.loads(gzip.decompress(packed.read_bytes()))
+        return super().load_file(file_path)
+
+
+def denial(error: ClientError) -> str:
+    """Who was denied which action, and by which kind of policy; "" if AWS does not say.
+
+    Nothing else of the message is kept: it may contain values of the request.
+    """
+    message = error.response.get("Error", {}).get("Message") or ""
+    denied = re.match(r"User: (arn:\S+) is not authorized to perform: ([a-z0-9-]+:[A-Za-z]+)", message)
+    if denied is None:
+        return ""
+    who = re.sub(r".*:assumed-role/([^/]+)/.*", r"role \1", denied[1])
+    by = re.search(r"(?:because no|explicit deny in an?) ([A-Za-z -]{1,40}? (?:policy|boundary))", message)
+    return f"{who} was denied {denied[2]}" + (f" ({by[1]})" if by else "")
+
+
+def error_code(error: ClientError) -> str:
+    """What AWS calls the error; "" if it does not say."""
+    return error.response.get("Error", {}).get("Code", "")

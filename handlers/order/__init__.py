@@ -1,0 +1,1 @@
+"""An order: its row, its state, and the writes that several features share."""

@@ -1,0 +1,239 @@
+"""The payment gateway as the steps see it: what they may ask, and what it may answer.
+
+A payment is prepared, then charged: the card is authorised, and no money moves. It moves when the payment is captured,
+after the order is confirmed. Cancelling ends a payment that took no money; money that was taken is refunded. Cards that
+know no hold pay at once: then there is nothing to capture, and undoing is a refund.
+
+Every operation answers with the payment as it is now. An error means that the gateway did not answer or is still busy
+(`GatewayIndisponivelError`, `ConflitoTransitorioError`), or that a person must look (`ErroInesperado`).
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from enum import StrEnum
+from typing import TYPE_CHECKING, Final, Protocol, runtime_checkable
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+MAX_KEY_AGE_SECONDS: Final = 20 * 3600
+"""A gateway knows an idempotency key for 24 h. One without a fence is not charged again after this."""
+DOUBT_WINDOW_SECONDS: Final = 900
+"""How long after the last attempt a charge may still turn up at a gateway without a fence."""
+CONNECT_SECONDS: Final = 1
+ANSWER_SECONDS: Final = 5
+CHARGE_SECONDS: Final = 25
+"""How long a call waits for its answer. Some banks take many seconds to authorise a card."""
+
+
+class PaymentState(StrEnum):
+    """How far a payment got."""
+
+    PREPARED = "preparado"  # the card was not tried
+    AWAITING_CUSTOMER = "aguardando_cliente"  # who must authenticate, or pay a Pix
+    IN_PROGRESS = "em_andamento"
+    HELD = "autorizado"
+    TAKEN = "capturado"
+    REFUSED = "recusado"  # the card was tried; `PaymentGateway.cancel` makes sure that it is not tried again
+    CANCELLED = "cancelado"
+
+
+class Method(StrEnum):
+    """A way to pay in which the order may wait for its customer (``pagamento.meio`` in the API)."""
+
+    CARD = "cartao"
+    PIX = "pix"
+
+
+@dataclass(frozen=True)
+class CustomerAction:
+    """What the customer must do. It may contain the payment's client secret: only the order's owner sees it."""
+
+    url: str = field(repr=False)  # of the bank's challenge, or of the image of a Pix's QR code
+    pix_code: str = field(default="", repr=False)
+    expires_at: int | None = None  # epoch seconds
+
+
+class Refusal(StrEnum):
+    """Why no money can be taken, as far as the customer can do something about it (``motivoRecusa`` in the API)."""
+
+    OTHER_CARD = "outro_cartao"
+    BALANCE = "saldo"
+    DATA = "dados"
+    AUTHENTICATION = "autenticacao"
+    EXPIRED_TOKEN = "token_vencido"  # noqa: S105
+
+
+AMOUNT_TOO_SMALL: Final = "amount_too_small"
+AMOUNT_TOO_LARGE: Final = "amount_too_large"
+"""The codes of a `Rejection` that the customer can do something about."""
+
+
+@dataclass(frozen=True)
+class Rejection:
+    """Why the gateway did not accept a request of ours. No bank declined anything, so it is never the card's fault."""
+
+    code: str
+    parameter: str = ""  # its name, never its value
+    request_id: str = ""  # finds the request in the gateway's own log
+    limit_cents: int | None = None  # the minimum or maximum that the amount missed, if it is known
+
+    def __str__(self) -> str:
+        parts = {"code": self.code, "parameter": self.parameter, "request": self.request_id}
+        return ", ".join(f"{name} {value}" for name, value in parts.items() if value)
+
+
+class RefundState(StrEnum):
+    """How far a refund got."""
+
+    INICIADO = "INICIADO"  # asked for, and the outcome is unknown
+    PENDENTE = "PENDENTE"  # accepted: the money is on its way
+    CONCLUIDO = "CONCLUIDO"
+    FALHOU = "FALHOU"
+
+
+@dataclass(frozen=True)
+class PaymentRef:
+    """What the ledger knows of a payment, for the gateway to find it."""
+
+    order_id: str
+    payment_id: str
+    amount_cents: int
+    key: int  # numbers the idempotency keys: a failed answer is saved under its key
+
+
+@dataclass(frozen=True)
+class Payment:
+    """A payment at the gateway, as it is now."""
+
+    state: PaymentState
+    amount_cents: int
+    taken_cents: int = 0
+    refusal: Refusal | None = None
+    capture_by: int | None = None  # when the hold ends, in epoch seconds
+    refunded_cents: int = 0
+    disputed_cents: int = 0  # the customer's bank wants it back, and has taken it already
+    problem: str = ""  # why the request just made did not change it
+    rejection: Rejection | None = None  # set if that request was at fault: repeating it will not help
+    action: CustomerAction | None = None  # of one that is AWAITING_CUSTOMER; without it, nothing waits
+
+
+@dataclass(frozen=True)
+class Refund:
+    """One refund. The number is ours; one that somebody made at the gateway's own panel has its id there instead."""
+
+    number: str
+    amount_cents: int
+    state: RefundState
+    problem: str = ""
+    recorded_at: int = field(default=0, compare=False)  # epoch seconds; only the ledger knows it
+    overdue: bool = field(default=False, compare=False)  # recorded longer ago than the doubt window
+
+
+@dataclass(frozen=True)
+class ListedPayment:
+    """One line of the gateway's books."""
+
+    order_id: str
+    payment_id: str
+    made_at: float  # epoch seconds
+    payment: Payment
+
+
+@dataclass(frozen=True)
+class Traits:
+    """What kind of gateway it is."""
+
+    fence: bool
+    """Once a payment is cancelled, no charge of it can arrive any more. Without a fence a look-up may find nothing, and
+    the saga waits until a late charge is impossible."""
+    token_seconds: int | None = None
+    """How long a card token lives; None if as long as an order may wait."""
+    saved_cards: bool = False
+    """It is a `SavedCards` too. Otherwise an order with ``clienteGateway`` is rejected."""
+    waits: frozenset[Method] = frozenset()
+    """For these methods it is a `WaitsForCustomer` too. The API refuses ``pagamento`` with any other."""
+
+
+class PaymentGateway(Protocol):
+    """What an adapter offers. ``tests/gateway`` holds every adapter to it."""
+
+    traits: Traits
+
+    def prepare(self, order_id: str, *, card_token: str, amount_cents: int) -> str | Refusal:
+        """Make the payment's id; the card is not tried. Repeated, it may make another, and the old one is harmless.
+
+        A gateway without a fence knows the payment by an id of ours. Return a `Refusal` only for the card's own
+        fault; if the gateway does not accept the request, raise `errors.rejected`.
+        """
+        ...
+
+    def charge(self, ref: PaymentRef, *, card_token: str) -> Payment:
+        """Authorise the card, at most once however often it is asked."""
+        ...
+
+    def capture(self, ref: PaymentRef) -> Payment:
+        """Take the money that is held."""
+        ...
+
+    def cancel(self, ref: PaymentRef) -> Payment | None:
+        """End a payment that took no money. None if a gateway without a fence does not know it."""
+        ...
+
+    def look_up(self, ref: PaymentRef) -> Payment | None:
+        """The payment; None if a gateway without a fence does not know it."""
+        ...
+
+    def refund(self, ref: PaymentRef, *, number: str, amount_cents: int) -> Refund:
+        """Give money back, once for each number. A request that the gateway answers with a no is a failed refund.
+
+        A 5xx is not a no: raise `GatewayIndisponivelError`, or answer INICIADO if the gateway only replays an old one.
+        """
+        ...
+
+    def refunds(self, ref: PaymentRef) -> tuple[Refund, ...]:
+        """Every refund of the payment."""
+        ...
+
+    def order_of(self, payment_id: str) -> str | None:
+        """The order of a payment, for an event that names no more. None if it is not a payment of this stack."""
+        ...
+
+    def payments_since(self, since: float) -> Iterator[ListedPayment]:
+        """This stack's payments that were made, or of which money was given back, since then, in epoch seconds."""
+        ...
+
+
+class SavedCards(Protocol):
+    """An adapter with `Traits.saved_cards`."""
+
+    def prepare(self, order_id: str, *, card_token: str, amount_cents: int, customer_id: str) -> str | Refusal:
+        """As `PaymentGateway.prepare`, for a card that the gateway keeps for this customer."""
+        ...
+
+
+class WaitsForCustomer(Protocol):
+    """An adapter with `Traits.waits`. Its `PaymentGateway.look_up` shows the `Payment.action` too."""
+
+    def prepare_waiting(
+        self, order_id: str, *, method: Method, token: str, amount_cents: int, seconds: int, customer_id: str = ""
+    ) -> str | Refusal:
+        """As `PaymentGateway.prepare`. A Pix can be paid for so many ``seconds`` from its charge."""
+        ...
+
+    def charge_waiting(self, ref: PaymentRef, *, token: str, return_url: str | None) -> Payment:
+        """As `PaymentGateway.charge`, but it may answer AWAITING_CUSTOMER.
+
+        A payment that is PREPARED again after the customer's action is charged once more, with the next key.
+        """
+        ...
+
+
+@runtime_checkable
+class ListsByTime(Protocol):
+    """Optional. Without it, the daily audit must fit into one run of the reconciler."""
+
+    def payments_between(self, since: int, until: int) -> Iterator[ListedPayment]:
+        """As `PaymentGateway.payments_since`, from the second ``since`` to just before ``until``."""
+        ...

@@ -1,0 +1,315 @@
+"""The orders table: what an order is, and the writes that decide its status.
+
+The card token is in the order's row and nowhere else. No read here asks for it, no write returns old values, and every
+write that leaves RECEBIDO removes it. The payment ledger, in the same row, is in `ledger`.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Final
+
+from handlers.common.clock import from_iso, iso
+from handlers.common.expressions import Change, Stored, encoded
+from handlers.common.table import Table, integer, member, optional_integer, optional_text, submap, text
+from handlers.order import row
+from handlers.order.basket import as_attribute, lines_from
+from handlers.order.cases import SaleCause
+from handlers.order.errors import refused_lines
+from handlers.order.first_release import require_migrated_ledger
+from handlers.order.ledger import ChargeState, LedgerCharge, charge_from, method_from, refunds_from
+from handlers.order.listing import customer_code, search_text
+from handlers.order.outbox import status_entry
+from handlers.order.paid import RELEASE_ATTRIBUTES, is_paid, release_of
+from handlers.order.sale import Sale, sale_from
+from handlers.order.shipment import Shipment, shipment_from
+from handlers.order.state import OrderState, state_from
+from handlers.order.status import Status, allowed_from
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+    from mypy_boto3_dynamodb import DynamoDBClient
+
+    from handlers.common.clock import Clock
+    from handlers.common.table import Item
+    from handlers.order.basket import Lines
+    from handlers.order.gateway import Method, Refund
+
+ORDER_ID: Final = re.compile(r"[A-Za-z0-9_-]{1,64}")
+"""Safe in a command, a path and an execution's name."""
+
+POSTED_ATTRIBUTES: Final = ("itens", "freteCentavos", "descontoCentavos", "valorCentavos", "criadoEm", "falhas")
+"""What `order_from` needs."""
+
+ORDER_ATTRIBUTES: Final = (*POSTED_ATTRIBUTES, "status", "cliente", "meio", "desistiuEm", "expresso", "expressoEm")
+"""What `Orders.read` reads."""
+
+SUMMARY_ATTRIBUTES: Final = (
+    "status",
+    "criadoEm",
+    "atualizadoEm",
+    "motivo",
+    "detalhe",
+    "cobranca",
+    "estornos",
+    "valorCentavos",
+    "pendenteDesde",
+    "lista",
+    "entrega",
+    "cliente",
+    "meio",
+    "acao",
+    "desistiuEm",
+    *("itens", "esperaDesde", "causa", "cancelamentos", "cancelando", "devolucoes"),
+)
+"""What `Orders.read_summary` reads."""
+
+LONGEST_WAIT_SECONDS: Final = 24 * 3600
+"""After a day the customer has bought elsewhere: the saga is not started any more, and the order goes to a person."""
+
+
+@dataclass(frozen=True)
+class Order:
+    """An order as the saga carries it: everything posted, except the card token."""
+
+    order_id: str
+    lines: Lines
+    amount_cents: int  # for the whole order: the lines, plus freight, minus discount
+    created_at: str
+    freight_cents: int = 0
+    discount_cents: int = 0
+    faults: Mapping[str, str] = field(default_factory=dict[str, str])  # faults to inject, by state name
+
+    def too_old_to_start(self, now: float) -> bool:
+        """Whether its saga may not start any more."""
+        return now - from_iso(self.created_at) >= LONGEST_WAIT_SECONDS
+
+    def has_same_content(self, other: Order) -> bool:
+        """Whether both order the same. The card token does not count: pages get a new one for each submission."""
+        return self._content == other._content
+
+    @property
+    def _content(self) -> tuple[object, ...]:
+        return (tuple(self.lines), self.amount_cents, self.freight_cents, self.discount_cents)
+
+
+@dataclass(frozen=True)
+class StoredOrder:
+    """An order as stored."""
+
+    order: Order
+    status: Status
+    owner: str | None = None  # whose order it is; None where the API identifies nobody
+    method: Method | None = None
+    gave_up: bool = False
+    may_go_express: bool = False
+    went_express: bool = False
+
+
+@dataclass(frozen=True)
+class OrderSummary:
+    """What GET needs to answer a customer."""
+
+    order_id: str
+    state: OrderState
+    created_at: str
+    updated_at: str
+    reason: str | None  # class name of the error that stopped the order
+    charge: LedgerCharge | None  # None if no card was tried
+    refunds: tuple[Refund, ...] = ()
+    owner: str | None = None  # compared with the caller, never shown
+    refused_lines: Sequence[Mapping[str, object]] = ()  # the lines that could not be reserved, and why
+    free: bool = False  # it costs nothing
+    shipment: Shipment | None = None
+    method: Method | None = None
+    action: Mapping[str, str] | None = field(default=None, repr=False)  # what the customer must do
+    sale: Sale | None = None  # only if somebody cancelled, or asked to return goods
+
+    @property
+    def status(self) -> Status:
+        """As stored."""
+        return self.state.status
+
+    @property
+    def paid(self) -> bool:
+        """Confirmed, nothing left to pay, and its reservation settled. A refund does not undo it."""
+        return is_paid(self.status, self.charge, free=self.free, settled=self.state.settled)
+
+
+def canonical_input(order: Order) -> str:
+    """The queue message and the execution's input: the same bytes each time for the same order.
+
+    StartExecution may be repeated under the same name only with identical input.
+    """
+    content: dict[str, object] = {
+        "pedidoId": order.order_id,
+        "itens": [line.as_json() for line in order.lines],
+        "valorCentavos": order.amount_cents,
+        "criadoEm": order.created_at,
+    }
+    if order.freight_cents:
+        content["freteCentavos"] = order.freight_cents
+    if order.discount_cents:
+        content["descontoCentavos"] = order.discount_cents
+    if order.faults:
+        content["falhas"] = dict(order.faults)
+    return _canonical(content)
+
+
+def order_from(order_id: str, item: Item) -> Order:
+    """The order in a row."""
+    faults = submap(item, "falhas") or {}
+    return Order(
+        order_id=order_id,
+        lines=lines_from(item),
+        amount_cents=integer(item, "valorCentavos"),
+        created_at=text(item, "criadoEm"),
+        freight_cents=optional_integer(item, "freteCentavos") or 0,
+        discount_cents=optional_integer(item, "descontoCentavos") or 0,
+        faults={state: text(faults, state) for state in faults},
+    )
+
+
+class Orders:
+    """The orders, without the payment ledger in their rows."""
+
+    def __init__(self, client: DynamoDBClient, table: str, *, now: Clock) -> None:
+        self._table = Table(client, table, "pedidoId")
+        self._now = now
+
+    def create(
+        self,
+        order: Order,
+        card_token: str,
+        owner: str | None = None,
+        customer: str | None = None,
+        gateway_customer: str | None = None,
+        *,
+        method: Method | None = None,
+        return_url: str | None = None,
+        express: bool = False,
+    ) -> bool:
+        """Write the order as RECEBIDO. False, and nothing is written, if the id is taken.
+
+        False may also mean that this same write already arrived and its answer was lost: compare the contents.
+        """
+        item = {
+            row.ID: order.order_id,
+            row.LINES: Stored(as_attribute(order.lines)),
+            row.AMOUNT: order.amount_cents,
+            row.FREIGHT: order.freight_cents or None,
+            row.DISCOUNT: order.discount_cents or None,
+            row.FAULTS: order.faults or None,
+            row.STATUS: Status.RECEBIDO,
+            **dict.fromkeys((row.CREATED_AT, row.UPDATED_AT, row.PENDING_SINCE), order.created_at),
+            row.EVENTS: Stored({"L": [status_entry(Status.RECEBIDO, order.created_at)]}),
+            row.SEARCH: search_text(order.order_id, order.lines),
+            row.OWNER: owner,
+            row.CUSTOMER: None if customer is None else customer_code(customer),
+            row.CARD_TOKEN: card_token or None,
+            row.GATEWAY_CUSTOMER: gateway_customer,
+            row.METHOD: method,
+            row.RETURN_URL: return_url or None,
+            row.MAY_GO_EXPRESS: (express and method is None) or None,
+        }
+        return self._table.insert({name: encoded(value) for name, value in item.items() if value is not None})
+
+    def replace_card_token(self, order_id: str, card_token: str, gateway_customer: str | None = None) -> bool:
+        """Pay with another token. False, and nothing changes, if a charge was tried or the order left RECEBIDO."""
+        # A saved card and its customer change together.
+        changes = row.CARD_TOKEN.set(card_token), row.GATEWAY_CUSTOMER.set(gateway_customer)
+        return self._table.write(order_id, *changes, when=row.STATUS.equals(Status.RECEBIDO) & row.CHARGE.absent)
+
+    def read(self, order_id: str) -> StoredOrder | None:
+        """The order as stored; None if there is none."""
+        item = self._table.read(order_id, ORDER_ATTRIBUTES)
+        if item is None:
+            return None
+        return StoredOrder(
+            order_from(order_id, item),
+            member(item, "status", Status),
+            optional_text(item, "cliente"),
+            method_from(item),
+            gave_up="desistiuEm" in item,
+            may_go_express="expresso" in item,
+            went_express="expressoEm" in item,
+        )
+
+    def read_summary(self, order_id: str) -> OrderSummary | None:
+        """What GET answers from; None if there is no such order."""
+        item = self._table.read(order_id, SUMMARY_ATTRIBUTES)
+        if item is None:
+            return None
+        require_migrated_ledger(item)
+        action = submap(item, "acao") or {}
+        return OrderSummary(
+            order_id=order_id,
+            state=state_from(item),
+            created_at=text(item, "criadoEm"),
+            updated_at=text(item, "atualizadoEm"),
+            reason=optional_text(item, "motivo"),
+            charge=charge_from(item),
+            refunds=refunds_from(item),
+            owner=optional_text(item, "cliente"),
+            refused_lines=refused_lines(optional_text(item, "detalhe")),
+            free=optional_integer(item, "valorCentavos") == 0,
+            method=method_from(item),
+            action={name: text(action, name) for name in action} or None,
+            shipment=shipment_from(item),
+            sale=sale_from(item) if item.keys() & {"cancelamentos", "devolucoes"} else None,
+        )
+
+    def read_status(self, order_id: str) -> Status | None:
+        """The order's status; None if there is no such order."""
+        item = self._table.read(order_id, ("status",))
+        return member(item, "status", Status) if item is not None else None
+
+    def confirm(self, order_id: str) -> bool:
+        """Write CONFIRMADO. False if the order is being undone, or is neither free nor its charge APROVADA.
+
+        ``pendenteDesde`` stays until the reservation is settled, so that the reconciler still finds the order.
+        """
+        # Another run may have met a decline, or a customer who gave up, and be releasing the stock.
+        paid = (row.CHARGE / "estado").equals(ChargeState.APROVADA) & (row.CHARGE / "recusa").absent
+        free = row.AMOUNT.equals(0) & row.GAVE_UP_AT.absent
+        when = row.STATUS.among(*allowed_from(Status.CONFIRMADO)) & (paid | free)
+        return self._table.write(order_id, *_become(Status.CONFIRMADO, iso(self._now())), when=when)
+
+    def mark_compensating(self, order_id: str) -> bool:
+        """Write COMPENSANDO. False if the order may not be undone: it and `confirm` exclude each other."""
+        now, target = iso(self._now()), Status.COMPENSANDO
+        others = (status for status in allowed_from(target) if status is not target)
+        if self._table.write(order_id, *_become(target, now), when=row.STATUS.among(*others)):
+            return True
+        # Without an outbox entry: a refund is tried hundreds of times in an outage, and a row ends at 400 KB.
+        return self._table.write(order_id, row.UPDATED_AT.set(now), *row.FORGET_SECRETS, when=row.STATUS.equals(target))
+
+    def take_out_of_pending(self, order_id: str) -> bool:
+        """Take a settled order out of the pending ones and the cases. False if it is not CONFIRMADO.
+
+        If that makes it paid, the same write announces it and releases it to the warehouse, once.
+        """
+        over, confirmed = (*row.LEAVE_LIST, row.PENDING_SINCE.remove()), row.STATUS.equals(Status.CONFIRMADO)
+        release = release_of(self._table.read(order_id, RELEASE_ATTRIBUTES) or {}, iso(self._now()))
+        return (
+            (bool(release) and self._table.write(order_id, *release, *over, when=confirmed & row.PAID_AT.absent))
+            # An attempt that comes late must not erase the case of a cancellation.
+            or self._table.write(order_id, *over, when=confirmed & row.CAUSE.none_of(*SaleCause))
+            or self.read_status(order_id) is Status.CONFIRMADO
+        )
+
+
+def _become(status: Status, at: str) -> tuple[Change, ...]:
+    return (
+        row.STATUS.set(status),
+        row.UPDATED_AT.set(at),
+        row.EVENTS.append(status_entry(status, at)),
+        *row.FORGET_SECRETS,
+    )
+
+
+def _canonical(content: Mapping[str, object]) -> str:
+    return json.dumps(content, sort_keys=True, separators=(",", ":"), ensure_ascii=False, allow_nan=False)

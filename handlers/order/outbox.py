@@ -1,0 +1,58 @@
+"""The outbox in an order's row (``eventos``). The write that changes an order appends an entry, so none is lost.
+
+Entries are never changed or removed: an event's number is its place in the list. They leave the stack as they are, so
+they never hold a token, an error's text or a person's notes.
+"""
+
+from __future__ import annotations
+
+import json
+from enum import StrEnum
+from typing import TYPE_CHECKING
+
+from handlers.common.table import s, submaps
+
+if TYPE_CHECKING:
+    from mypy_boto3_dynamodb.type_defs import AttributeValueTypeDef
+
+    from handlers.common.table import Item
+    from handlers.order.status import Status
+
+
+class EventType(StrEnum):
+    """An event's ``detail-type``. Each is a message in docs/asyncapi.yaml."""
+
+    RECEIVED = "PedidoRecebido"
+    AWAITING_PAYMENT = "PedidoAguardandoPagamento"
+    CONFIRMED = "PedidoConfirmado"
+    UNDOING = "PedidoDesfazendo"
+    FAILED = "PedidoFalhou"
+    UNDER_REVIEW = "PedidoEmAnalise"
+    CLOSED = "PedidoEncerrado"
+    PAID = "PedidoPago"
+    PACKING = "PedidoEmSeparacao"
+    DISPATCHED = "PedidoDespachado"
+    DELIVERED = "PedidoEntregue"
+    CANCELLATION_ACCEPTED = "CancelamentoAceito"
+    CANCELLATION_DONE = "CancelamentoConcluido"
+    RETURN_REQUESTED = "DevolucaoSolicitada"
+    SHIPMENT_RESUMED = "EntregaRetomada"
+
+
+def status_entry(status: Status, at: str, reason: str | None = None) -> AttributeValueTypeDef:
+    """The order got this status. The write may be repeated: the publisher skips a status that did not change."""
+    return {"M": {"status": s(status), "em": s(at), **({"motivo": s(reason)} if reason else {})}}
+
+
+def entry(kind: EventType, status: Status, at: str, **fields: object) -> AttributeValueTypeDef:
+    """Something else happened while the order had this status. ``fields`` are added to the event's ``detail``.
+
+    Each entry becomes an event, so the write's condition must refuse a repeat.
+    """
+    more = {"dados": s(json.dumps(fields, ensure_ascii=False, separators=(",", ":")))} if fields else {}
+    return {"M": {"tipo": s(kind), "status": s(status), "em": s(at), **more}}
+
+
+def entries(row: Item) -> list[Item]:
+    """The outbox, oldest first. An order that ended before there were events has none."""
+    return submaps(row, "eventos") if "eventos" in row else []

@@ -1,0 +1,1 @@
+"""The payment gateways: their adapters and credentials, voids and refunds."""

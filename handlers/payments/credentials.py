@@ -1,0 +1,61 @@
+"""A payment gateway's credentials, one for each operation, from Parameter Store.
+
+A function has only the credentials that it needs: the refund's function cannot lose the one for charges. They are kept
+in memory only, and read again after some minutes or when the gateway refuses one. So a new credential needs no deploy.
+"""
+
+from __future__ import annotations
+
+import re
+import time
+from typing import TYPE_CHECKING, Final
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from mypy_boto3_ssm import SSMClient
+
+    from handlers.common.clock import Clock
+
+CHARGE: Final = "cobranca"
+REFUND: Final = "estorno"
+LOOK_UP: Final = "consulta"
+
+CREDENTIAL_SECONDS: Final = 300
+"""How long a credential is used before it is read again."""
+
+_HEADER_SAFE: Final = re.compile(r"[!-~]{1,4096}")
+
+
+class InvalidCredentialError(Exception):
+    """A parameter contains what cannot be a credential. The text names the parameter, never its value."""
+
+    def __init__(self, parameter: str) -> None:
+        super().__init__(f"parameter {parameter} must have 1 to 4096 visible ASCII characters; write it again")
+
+
+class GatewayCredentials:
+    """Credentials in SecureString parameters, each named by its operation."""
+
+    def __init__(self, client: Callable[[], SSMClient], path: str, *, now: Clock = time.monotonic) -> None:
+        self._client = client
+        self._path = path
+        self._now = now
+        self._known: dict[str, tuple[str, float]] = {}
+
+    def read(self, operation: str) -> str:
+        """The operation's credential. A function may read only those that it needs."""
+        parameter = f"{self._path}/{operation}"
+        known = self._known.get(operation)
+        if known is not None and self._now() < known[1]:
+            return known[0]
+        answer = self._client().get_parameter(Name=parameter, WithDecryption=True)
+        credential = answer["Parameter"].get("Value", "")
+        if _HEADER_SAFE.fullmatch(credential) is None:
+            raise InvalidCredentialError(parameter)
+        self._known[operation] = (credential, self._now() + CREDENTIAL_SECONDS)
+        return credential
+
+    def forget(self, operation: str) -> None:
+        """Read it again next time: the gateway refused it."""
+        self._known.pop(operation, None)

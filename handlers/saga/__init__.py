@@ -1,0 +1,1 @@
+"""What surrounds a step of a saga: its event, its errors, its executions and its dependencies."""

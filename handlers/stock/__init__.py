@@ -1,0 +1,1 @@
+"""The balances of products, and the reservations of orders."""

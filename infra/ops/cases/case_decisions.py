@@ -1,0 +1,143 @@
+"""Writes a decision down for the decider, and follows it. From then on it needs nothing of this machine."""
+
+from __future__ import annotations
+
+import getpass
+import json
+import os
+import socket
+import time
+import uuid
+from contextlib import suppress
+from dataclasses import replace
+from typing import TYPE_CHECKING, Final
+
+from botocore.exceptions import BotoCoreError, ClientError
+
+from handlers.common.clock import iso
+from handlers.common.table import text
+from handlers.deciding.decisions import DECISIONS_INDEX, ENDED, MOST_ORDERS, Decision, Decisions, Entry
+from infra.ops.cases.case import case_of, check
+from infra.ops.errors import CaseRefusedError
+from infra.ops.orders.order import read_order
+from infra.ops.phrases.words import clean
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator, Sequence
+
+    from handlers.deciding.decisions import Answer
+    from infra.ops.cases.case import Case
+    from infra.ops.deployed_stack import DeployedStack
+
+_RECENT: Final = 10
+
+
+def decisions(stack: DeployedStack) -> Decisions:
+    """The stack's table of decisions."""
+    return Decisions(stack.dynamodb, stack.tables["decisions"])
+
+
+def decide(
+    stack: DeployedStack, cases: Sequence[Case], answer: Answer, *, when_back: bool = False, key: str = ""
+) -> Decision:
+    """Decide up to `MOST_ORDERS` cases of one cause. With the same ``key`` again, nothing more is decided.
+
+    ``when_back``: begin once the gateway answers steadily. Raises `CaseRefusedError`.
+    """
+    check(cases, answer)
+    entries = tuple(Entry(case.order, case.seen, case.amount) for case in cases[:MOST_ORDERS])
+    return submit(stack, answer, cases[0].cause, entries, when_back=when_back, key=key)
+
+
+def submit(
+    stack: DeployedStack,
+    answer: Answer,
+    cause: str,
+    entries: tuple[Entry, ...],
+    *,
+    when_back: bool = False,
+    key: str = "",
+) -> Decision:
+    """Write down a decision that was checked, and call the decider."""
+    # A person may paste anything, and it goes into histories.
+    answer = replace(answer, by=clean(answer.by), why=clean(answer.why))
+    if not answer.by or not answer.why:
+        raise CaseRefusedError("no_reason")
+    decision = Decision(key or str(uuid.uuid4()), iso(time.time()), answer, cause, entries, when_back)
+    decisions(stack).add(decision)
+    with suppress(BotoCoreError, ClientError):  # the schedule calls it within a minute anyway
+        _call_decider(stack, "Event", decision.id)
+    return decision
+
+
+def decide_order(stack: DeployedStack, order_id: str, answer: Answer) -> Decision:
+    """Decide the case that the order has now."""
+    return decide(stack, [case_of(read_order(stack, order_id))], answer)
+
+
+def may_decide(stack: DeployedStack) -> bool:
+    """Whether this AWS identity may decide. A dry run only checks the permission."""
+    try:
+        _call_decider(stack, "DryRun", "")
+    except ClientError as error:
+        if error.response.get("ResponseMetadata", {}).get("HTTPStatusCode") != 403:
+            raise
+        return False
+    return True
+
+
+def _call_decider(stack: DeployedStack, how: str, decision_id: str) -> None:
+    event = json.dumps({"decisaoId": decision_id}).encode()
+    stack.client("lambda").invoke(FunctionName=stack.names.decider_function, InvocationType=how, Payload=event)
+
+
+def follow(stack: DeployedStack, decision: Decision, *, seconds: float) -> Iterator[Decision]:
+    """The decision, and again whenever it has moved, until it ends or the time is over."""
+    deadline = time.monotonic() + seconds
+    yield decision
+    while decision.ended_at is None and time.monotonic() < deadline:
+        time.sleep(0.3 if stack.is_local else 2)
+        before, decision = decision, decisions(stack).read(decision.id) or decision
+        if decision != before:
+            yield decision
+
+
+def open_decisions(stack: DeployedStack) -> list[Decision]:
+    """Those that the decider works on, oldest first."""
+    return [decision for decision in _read(stack, decisions(stack).open(time.time())) if decision.ended_at is None]
+
+
+def recent_decisions(stack: DeployedStack) -> list[Decision]:
+    """The last ones that have ended, newest first."""
+    page = stack.dynamodb.query(
+        TableName=stack.tables["decisions"],
+        IndexName=DECISIONS_INDEX,
+        KeyConditionExpression="#situacao = :ended",
+        ProjectionExpression="#decisaoId",
+        ExpressionAttributeNames={"#situacao": "situacao", "#decisaoId": "decisaoId"},
+        ExpressionAttributeValues={":ended": {"S": ENDED}},
+        ScanIndexForward=False,
+        Limit=_RECENT,
+    )
+    return _read(stack, (text(item, "decisaoId") for item in page["Items"]))
+
+
+def _read(stack: DeployedStack, ids: Iterable[str]) -> list[Decision]:
+    return [decision for decision in map(decisions(stack).read, ids) if decision is not None]
+
+
+def who_asks(stack: DeployedStack) -> str:
+    """Where a decision comes from: the identity that AWS knows, the user and the machine."""
+    try:
+        identity: str = stack.client("sts").get_caller_identity()["Arn"]
+    except (BotoCoreError, ClientError):
+        identity = "unknown identity"
+    return f"{identity}, {_user()}@{socket.gethostname()}"
+
+
+def _user() -> str:
+    try:
+        return getpass.getuser()
+    except (KeyError, OSError):
+        # A container may run as a user its machine does not know.
+        return f"uid {os.getuid()}"

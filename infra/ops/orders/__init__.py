@@ -1,0 +1,1 @@
+"""One order, explained to a person."""

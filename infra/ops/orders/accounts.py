@@ -1,0 +1,129 @@
+"""An order's money and stock as two ledgers: what went where and when, and what is left in the end."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from datetime import datetime
+from typing import TYPE_CHECKING, Any, Final
+
+from handlers.order.gateway import Method, RefundState
+from handlers.order.status import Status, StepName
+from infra.ops.orders.timeline import moment
+from infra.ops.phrases.words import clean_sku
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator, Sequence
+
+    from infra.ops.orders.order import Order
+    from infra.ops.orders.timeline import Line
+
+_BY_PIX: Final = {"charged": "pix_paid", "refunded": "pix_refunded"}
+_REFUNDS: Final = {
+    RefundState.INICIADO: "refund_tried",
+    RefundState.PENDENTE: "refunding",
+    RefundState.CONCLUIDO: "refunded",
+    RefundState.FALHOU: "refund_failed",
+}
+
+
+@dataclass(frozen=True)
+class Entry:
+    """A line of a ledger."""
+
+    code: str
+    amount: int | None = None
+    """Centavos or units; below zero what went back. None where nothing moved, or nobody knows whether it did."""
+    at: datetime | None = None
+    sku: str = ""
+    times: int = 0
+    """How often it was tried."""
+
+
+@dataclass(frozen=True)
+class Account:
+    """A ledger."""
+
+    entries: tuple[Entry, ...]
+    total: Entry
+
+
+def money_account(order: Order, lines: Sequence[Line]) -> Account:
+    """What was held on the card, taken and given back, and what the customer is out of pocket."""
+    entries = tuple(_money(order, lines))
+    if order.row.get("meio") == Method.PIX:
+        entries = tuple(replace(entry, code=_BY_PIX.get(entry.code, entry.code)) for entry in entries)
+    if order.money.code == "settled_by_hand":
+        entries = (*entries, Entry("settled_by_hand", -_sum(entries)))
+        return Account(entries, Entry("owed", 0))
+    by_hand = sum(one.get("manualCentavos", 0) for one in order.row.get("cancelamentos", ()))
+    if by_hand and order.money.charged:
+        entries = (*entries, Entry("settled_by_hand", -min(by_hand, _sum(entries))))
+    money, left = order.money, _sum(entries)
+    if money.code == "overdue" or (money.state == "unknown" and money.code != "never_found"):
+        return Account(entries, Entry("unknown", money.amount))
+    if money.code == "waived":
+        return Account(entries, Entry("waived", money.amount))
+    if money.state == "held":
+        return Account(entries, Entry("held", left))
+    if order.status is Status.CONFIRMADO or not left:
+        return Account(entries, Entry("paid", left))
+    return Account(entries, Entry("returning" if money.state == "refunding" else "owed", left))
+
+
+def _money(order: Order, lines: Sequence[Line]) -> Iterator[Entry]:
+    charge: dict[str, Any] = order.row.get("cobranca", {})
+    if not charge:
+        return
+    money, began = order.money, moment(charge["em"])
+    if money.code.startswith("declined"):
+        yield Entry("declined", at=began)
+    elif money.code in {"rejected", "overdue", "abandoned", "awaited"}:
+        yield Entry(money.code, at=began)
+    elif money.code == "expired" or "vencida" in charge:
+        yield Entry("expired", at=began)
+    elif money.state == "unknown" or money.code == "set_free_if_held":
+        yield Entry("asked", at=began)
+    elif money.charged:
+        taken = [line.at for line in lines if line.state == StepName.CAPTURE_PAYMENT]
+        # Express leaves no time, and the Standard machine may only have found its work.
+        yield Entry("charged", money.charged, None if order.express_at else taken[-1] if taken else began)
+    else:
+        yield Entry("held", money.amount, began)
+    undoing = [line for line in lines if line.state == StepName.REFUND_PAYMENT]
+    undone_at = undoing[-1].at if undoing else None
+    tries = sum(line.attempts for line in undoing if line.error)
+    if money.code == "set_free" and "vencida" not in charge:
+        yield Entry("set_free", -money.amount, undone_at)
+    refunds: dict[str, Any] = order.row.get("estornos", {})
+    for refund in refunds.values():
+        state = RefundState(refund["estado"])
+        back = -refund["valorCentavos"] if state is RefundState.CONCLUIDO else None
+        yield Entry(_REFUNDS[state], back, moment(refund["em"]), times=tries if state is RefundState.INICIADO else 0)
+    if disputed := charge.get("contestadoCentavos"):
+        yield Entry("disputed", -disputed)
+    if tries and money.code in {"held", "not_refunded"}:
+        yield Entry("refund_tried" if money.charged else "set_free_tried", at=undone_at, times=tries)
+
+
+def stock_account(order: Order, lines: Sequence[Line]) -> Account:
+    """What was reserved, and whether it was sold or went back to the shelf."""
+    times = {line.state: line.at for line in lines if line.outcome == "ok"}
+    confirmed = order.status is Status.CONFIRMADO or order.sold
+    reserved = confirmed or bool(order.reservation and order.reservation.units) or StepName.RESERVE_STOCK in times
+    at = None if order.express_at else times.get(StepName.RESERVE_STOCK)
+    entries = [
+        Entry("reserved", line.quantity, at, line.sku) if reserved else Entry("ordered", sku=line.sku)
+        for line in order.lines
+    ]
+    if reserved and not confirmed and not order.holds_stock:
+        entries.append(Entry("released", -order.units, times.get(StepName.RELEASE_STOCK)))
+    for one in order.row.get("cancelamentos", ()):
+        code = "written_off" if not one["reporEstoque"] else "restocked" if "concluidoEm" in one else "cancelled"
+        at = datetime.fromisoformat(one["em"])
+        entries += [Entry(code, -line["quantidade"], at, clean_sku(line["sku"])) for line in one["itens"]]
+    sold = confirmed and not order.holds_stock
+    return Account(tuple(entries), Entry("sold" if sold else "reserved", _sum(entries)))
+
+
+def _sum(entries: Iterable[Entry]) -> int:
+    return sum(entry.amount or 0 for entry in entries)
