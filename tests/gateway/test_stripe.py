@@ -1,12 +1,11 @@
-"""The Stripe adapter: its requests as Stripe takes them, and every answer that it may get, the malformed ones too."""
+"""The Stripe adapter: what it sends, and every answer that it may get, the malformed ones too."""
 
 from __future__ import annotations
 
 import json
 import traceback
 from contextlib import suppress
-from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, cast
+from typing import TYPE_CHECKING, Any
 from urllib.parse import parse_qs
 
 import pytest
@@ -20,130 +19,35 @@ from handlers.order.errors import (
     GatewayIndisponivelError,
     RequisicaoRejeitadaError,
 )
-from handlers.order.gateway import PaymentRef, PaymentState, RefundState, Refusal
-from handlers.payments.stripe import VERSION, Stripe
+from handlers.order.gateway import PaymentState, Refusal
+from handlers.payments.stripe import VERSION
 from infra.local.gateway.answers import BROKEN, Answer
-from tests.gateway.adapters import Keys
+from tests.gateway.scripted import (
+    AMOUNT,
+    CARD,
+    REF,
+    Pool,
+    Response,
+    answers,
+    cancel,
+    capture,
+    charge,
+    look_up,
+    payment,
+    prepare,
+    stripe_on,
+)
 from tests.inprocess.gateway import Pool as SimulatorPool
 from tests.inprocess.scene import Scene
 from tests.kit.emf import emitted
-from tests.tools.stripe_mock import HeldToStripe, StripeMock, stripe_mock
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
-
-    from handlers.common.clock import Clock
+    from collections.abc import Callable
 
     Operation = Callable[["Pool"], object]
 
 
-CARD = "pm_1Secret4242"
-AMOUNT = 14_000
-REF = PaymentRef("p-1", "pi_1", AMOUNT, key=3)
-
-
-# --- Held to Stripe's own contract ---
-
-
-@pytest.fixture(scope="module")
-def mock() -> Iterator[StripeMock]:
-    with stripe_mock() as running:
-        yield running
-
-
-@pytest.mark.parametrize(
-    "card", ["tok-ok", "tok-debito", "tok-recusa-saldo", "tok-recusa-autenticacao", "tok-processando"]
-)
-def test_stripe_takes_every_request_we_make_and_the_simulator_answers_as_stripe_would(
-    mock: StripeMock, card: str
-) -> None:
-    """`HeldToStripe` fails at the first request or answer that Stripe's OpenAPI document does not have."""
-    scene = Scene()
-    pool = HeldToStripe(cast("Any", SimulatorPool(lambda: scene)), mock)
-    gateway = _stripe(pool, lambda: scene.now, scene.sleep)
-    payment_id = gateway.prepare("p-1", card_token=card, amount_cents=AMOUNT)
-    assert not isinstance(payment_id, Refusal)
-    ref = PaymentRef("p-1", payment_id, AMOUNT, key=1)
-    gateway.charge(ref, card_token=card)
-    scene.now += 600
-    paid = gateway.capture(ref).state is PaymentState.TAKEN
-    assert (gateway.refund(ref, number="1", amount_cents=90).state is RefundState.CONCLUIDO) is paid
-    assert len(gateway.refunds(ref)) == paid
-    gateway.cancel(ref)
-    assert [listed.payment_id for listed in gateway.payments_since(0)] == [payment_id]
-
-
 # --- What is sent ---
-
-
-@dataclass
-class Response:
-    status: int
-    data: bytes
-    headers: Mapping[str, str] = field(default_factory=dict[str, str])
-
-
-@dataclass
-class Pool:
-    """Stands for `urllib3.PoolManager`: these answers, the last one for ever."""
-
-    answers: list[Response | Exception]
-    requests: list[dict[str, Any]] = field(default_factory=list[dict[str, Any]])
-
-    def request(self, method: str, url: str, **options: Any) -> Response:
-        assert (options["retries"], options["redirect"]) == (False, False)
-        self.requests.append({"method": method, "url": url, **options})
-        answer = self.answers.pop(0) if len(self.answers) > 1 else self.answers[0]
-        if isinstance(answer, Exception):
-            raise answer
-        return answer
-
-    def keys(self) -> list[str]:
-        return [request["headers"]["Idempotency-Key"] for request in self.requests if request["method"] == "POST"]
-
-
-def _stripe(pool: Any, now: Clock | None = None, sleep: Callable[[float], object] = float) -> Stripe:
-    return Stripe("https://api", "prod", Keys(), pool, 1, now=now or _Clock(), sleep=sleep)
-
-
-class _Clock:
-    """Ten seconds pass between two looks."""
-
-    def __init__(self) -> None:
-        self.now = 0
-
-    def __call__(self) -> float:
-        self.now += 10
-        return self.now
-
-
-def answers(*bodies: tuple[int, object], replayed: bool = False) -> Pool:
-    headers = {"Idempotent-Replayed": "true"} if replayed else {}
-    return Pool([Response(s, b if isinstance(b, bytes) else json.dumps(b).encode(), headers) for s, b in bodies])
-
-
-def payment(status: object = "requires_capture", **changes: object) -> dict[str, Any]:
-    return {"id": "pi_1", "status": status, "amount": AMOUNT, "amount_received": 0, **changes}
-
-
-def charge(pool: Pool) -> object:
-    return _stripe(pool).charge(REF, card_token=CARD)
-
-
-def capture(pool: Pool) -> object:
-    return _stripe(pool).capture(REF)
-
-
-def cancel(pool: Pool) -> object:
-    return _stripe(pool).cancel(REF)
-
-
-def look_up(pool: Pool) -> object:
-    return _stripe(pool).look_up(REF)
-
-
-def prepare(pool: Pool) -> object:
-    return _stripe(pool).prepare("p-1", card_token=CARD, amount_cents=AMOUNT)
 
 
 CHANGES = [charge, capture, cancel]
@@ -261,7 +165,7 @@ def test_a_failure_to_make_a_payment_is_over_with_the_next_attempt() -> None:
         return BROKEN
 
     scene = Scene()
-    gateway = _stripe(SimulatorPool(lambda: scene), lambda: scene.now, scene.sleep)
+    gateway = stripe_on(SimulatorPool(lambda: scene), lambda: scene.now, scene.sleep)
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(scene.gateway, "_create", broken)
         with pytest.raises(GatewayIndisponivelError):
@@ -339,6 +243,6 @@ def test_the_panel_learns_of_each_request_whether_it_was_answered(
     status: int | None, counted: int, capsys: pytest.CaptureFixture[str]
 ) -> None:
     with suppress(CestaError):
-        _stripe(answers((status, payment())) if status else Pool([ProtocolError()])).look_up(REF)
+        stripe_on(answers((status, payment())) if status else Pool([ProtocolError()])).look_up(REF)
     (metric,) = emitted(capsys.readouterr().out)
     assert (metric.name, metric.dimensions["service"], metric.values) == ("GatewayRespondeu", "gateway", [counted])

@@ -4,7 +4,7 @@ import pytest
 
 from handlers.order.errors import GatewayIndisponivelError
 from handlers.order.gateway import Refusal, Rejection
-from tests.gateway.test_stripe import REF, _stripe, answers, charge, look_up, payment
+from tests.gateway.scripted import REF, answers, charge, look_up, payment, stripe_on
 
 
 @pytest.mark.parametrize(
@@ -32,4 +32,4 @@ def test_an_attempt_that_failed_inside_stripe_is_no_decline():
 @pytest.mark.parametrize("status", [408, 424])
 def test_a_refund_that_broke_off_is_unknown(status):
     with pytest.raises(GatewayIndisponivelError):
-        _stripe(answers((status, {}))).refund(REF, number="1", amount_cents=1)
+        stripe_on(answers((status, {}))).refund(REF, number="1", amount_cents=1)

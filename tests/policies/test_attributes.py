@@ -13,11 +13,10 @@ from typing import TYPE_CHECKING, Any, Final, cast
 import pytest
 from botocore.exceptions import ClientError
 
-from handlers.order.basket import OrderLine, as_attribute
+from handlers.order.basket import as_attribute
 from handlers.order.gateway import CustomerAction, Payment, PaymentState, Refund, RefundState, Refusal
 from handlers.order.ledger import ChargeState, LedgerCharge
-from handlers.order.orders import Order
-from handlers.order.sale import Cancellation, Origin, ReturnRequest, Sale
+from handlers.order.sale import ReturnRequest
 from handlers.order.shipment import Shipment, ShipmentState
 from handlers.outage.circuits import Circuit, Turn
 from infra.components.steps import STEPS
@@ -36,6 +35,7 @@ from tests.policies.calls import (
     with_imports,
 )
 from tests.policies.requests import as_iam_sees, named, writes_of
+from tests.policies.samples import CANCELLED, ORDER, SALE
 from tests.unit.inventory.warehouse import warehouse
 
 if TYPE_CHECKING:
@@ -64,19 +64,6 @@ BY_AWS: Final = {"logs:CreateLogStream", "logs:PutLogEvents", "kms:Decrypt"}
 """With the function's role, Lambda writes its log and Parameter Store decrypts its credentials."""
 POLLING: Final = {"sqs:DeleteMessage", "sqs:GetQueueAttributes", "sqs:ReceiveMessage"}
 """Lambda itself reads the queue that feeds the starter, with the starter's role."""
-ORDER: Final = Order(
-    "p-1",
-    (OrderLine("sku-1", 1, 1),),
-    1,
-    "2026-08-07T13:04:11.000Z",
-    freight_cents=1,
-    discount_cents=1,
-    faults={"ConfirmarPedido": "antes"},
-)
-CANCELLED: Final = Cancellation(1, ORDER.lines, 1, True, Origin.OWNER, ORDER.created_at, "key", "asked")
-SALE: Final = Sale(
-    {"cancelamentos": {"L": [{"M": CANCELLED.as_item()}]}}, "p-1", ORDER.lines, 1, None, (), None, (CANCELLED,), ()
-)
 ARGUMENTS: Final[Mapping[str, object]] = {
     "customer": "ana",
     "order": ORDER,

@@ -27,7 +27,7 @@ from tests.inprocess.world import DAY, HOUR
 from tests.kit.iam import Request, allowed_by
 from tests.policies.calls import methods_called
 from tests.policies.requests import as_iam_sees, named
-from tests.policies.test_attributes import SALE
+from tests.policies.samples import SALE
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator

@@ -108,6 +108,11 @@ class Run:
         (rest_api,) = self.of("apigateway/restApi:RestApi")
         return json.loads(rest_api.inputs["body"])
 
+    def widgets(self) -> list[dict[str, Any]]:
+        """What the dashboard shows."""
+        (dashboard,) = self.of("cloudwatch/dashboard:Dashboard")
+        return json.loads(dashboard.inputs["dashboardBody"])["widgets"]
+
 
 class _Mocks(mocks.Mocks):
     def new_resource(self, args: mocks.MockResourceArgs) -> tuple[str | None, Inputs]:

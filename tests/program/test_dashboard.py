@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-import json
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from tests.program.harness import REGION
 
@@ -11,13 +10,8 @@ if TYPE_CHECKING:
     from tests.program.harness import Run
 
 
-def widgets(run: Run) -> list[dict[str, Any]]:
-    (dashboard,) = run.of("cloudwatch/dashboard:Dashboard")
-    return json.loads(dashboard.inputs["dashboardBody"])["widgets"]
-
-
 def test_whoever_is_on_call_sees_first_what_rings_and_then_a_graph_of_each_alarm(stack: Run) -> None:
-    ringing, *graphs = widgets(stack)
+    ringing, *graphs = stack.widgets()
     names = [arn.rpartition(":alarm:")[2] for arn in ringing["properties"]["alarms"]]
     assert names[0] == stack.exports["alarms"]["clientes-afetados"]
     assert sorted(names) == sorted(name for name in stack.exports["alarms"].values() if not name.endswith("-aviso"))
@@ -27,14 +21,14 @@ def test_whoever_is_on_call_sees_first_what_rings_and_then_a_graph_of_each_alarm
 
 
 def test_the_questions_that_have_no_alarm_are_asked_too(stack: Run) -> None:
-    asked = [graph["properties"]["title"] for graph in widgets(stack) if "metrics" in graph["properties"]]
+    asked = [graph["properties"]["title"] for graph in stack.widgets() if "metrics" in graph["properties"]]
     assert len(asked) == 6
     assert all(title.endswith("?") for title in asked)
 
 
 def test_it_is_a_document_cloudwatch_takes(stack: Run) -> None:
     """CloudWatch API reference, "Dashboard body structure and syntax"."""
-    ringing, *graphs = widgets(stack)
+    ringing, *graphs = stack.widgets()
     assert ringing["type"] == "alarm"
     assert 1 <= len(ringing["properties"]["alarms"]) <= 100
     for graph in graphs:

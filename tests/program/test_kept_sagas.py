@@ -18,7 +18,7 @@ from infra.order_saga.permissions import rights_of
 from sagaproof import Compensation, Result, Saga, Step
 from sagaproof.checks import check
 from sagaproof.examples.checkout import CHECKOUT
-from tests.policies.test_actions import LONGEST
+from tests.policies.samples import LONGEST
 from tests.program.harness import GATEWAY, run_program
 
 if TYPE_CHECKING:

@@ -11,7 +11,6 @@ from handlers.common.metrics import NAMESPACE, UNITS, Metric
 from tests.kit.metric_math import FUNCTIONS as MATH_FUNCTIONS
 from tests.kit.metric_math import names_in
 from tests.program.harness import FUNCTIONS
-from tests.program.test_dashboard import widgets
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -117,7 +116,7 @@ class Use(NamedTuple):
 
 def uses(run: Run) -> Iterator[Use]:
     yield from (use for alarm in run.of("cloudwatch/metricAlarm:MetricAlarm") for use in of_alarm(alarm.inputs))
-    yield from (use for widget in widgets(run) for use in of_widget(widget["properties"]))
+    yield from (use for widget in run.widgets() for use in of_widget(widget["properties"]))
 
 
 def of_alarm(alarm: dict[str, Any]) -> Iterator[Use]:

@@ -31,3 +31,9 @@ def parallel(*branches: dict[str, Any], then: str, caught: str) -> dict[str, Any
     """A Parallel state."""
     catch = [{"ErrorEquals": ["States.ALL"], "Next": caught}]
     return {"Type": "Parallel", "Branches": list(branches), "Next": then, "Catch": catch}
+
+
+def choice(variable: str, otherwise: str, then: str, **test: object) -> dict[str, Any]:
+    """A Choice state with one rule, by default that the variable is "OK"."""
+    rule = {"Variable": variable, "Next": then, **(test or {"StringEquals": "OK"})}
+    return {"Type": "Choice", "Choices": [rule], "Default": otherwise}

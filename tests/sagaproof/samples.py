@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from hypothesis import strategies as st
+
 from sagaproof import (
     Answer,
     Compensation,
@@ -95,3 +97,18 @@ def resources(saga: Saga) -> Resources:
         queues={"people": "https://sqs.us-east-1.amazonaws.com/111122223333/people"},
         tables={"trips": "trips"},
     )
+
+
+@st.composite
+def sagas(draw: st.DrawFn) -> Saga:
+    """Any legal mix of one to four compensable steps, a pivot or none, and what may follow it."""
+    count = draw(st.integers(1, 4))
+    has_pivot = draw(st.booleans())
+    doubts = draw(st.lists(st.booleans(), min_size=count, max_size=count))
+    steps = [
+        compensable(f"S{index}", guard=has_pivot and index == count - 1, doubt=doubts[index]) for index in range(count)
+    ]
+    if has_pivot:
+        steps.append(pivot())
+        steps += [retriable(f"R{index}") for index in range(draw(st.integers(0, 2)))]
+    return trip(*steps)

@@ -10,7 +10,7 @@ import pytest
 
 from sagaproof.asl import Edge, catcher_for, edges, matches, parse, reachable, retrier_for
 from sagaproof.errors import DefinitionError, SagaError
-from tests.sagaproof.test_order_saga import DEFINITION, STATES
+from tests.sagaproof.ours import DEFINITION, STATES
 
 GOOD = Path(__file__).parent / "good"
 ONE = '{"StartAt": "A", "States": {"A": {"Type": "Succeed"}}}'

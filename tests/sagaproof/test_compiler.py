@@ -7,12 +7,11 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from hypothesis import given, settings
-from hypothesis import strategies as st
 
 from sagaproof import compile_resumption, compile_saga, to_json
 from sagaproof.asl import reachable
 from sagaproof.compiler import PLATFORM_ERRORS
-from tests.sagaproof.samples import compensable, pivot, resources, retriable, trip
+from tests.sagaproof.samples import compensable, pivot, resources, retriable, sagas, trip
 from tests.sagaproof.statelint import problems
 
 if TYPE_CHECKING:
@@ -163,21 +162,6 @@ def test_times_of_a_task_may_be_its_own() -> None:
     states = _compile(trip(slow, pivot()))["States"]
     assert states["BookFlight"]["TimeoutSeconds"] == 99
     assert states["CancelFlight"]["TimeoutSeconds"] == 30
-
-
-@st.composite
-def sagas(draw: st.DrawFn) -> Saga:
-    """Any legal mix of one to four compensable steps, a pivot or none, and what may follow it."""
-    count = draw(st.integers(1, 4))
-    has_pivot = draw(st.booleans())
-    doubts = draw(st.lists(st.booleans(), min_size=count, max_size=count))
-    steps = [
-        compensable(f"S{index}", guard=has_pivot and index == count - 1, doubt=doubts[index]) for index in range(count)
-    ]
-    if has_pivot:
-        steps.append(pivot())
-        steps += [retriable(f"R{index}") for index in range(draw(st.integers(0, 2)))]
-    return trip(*steps)
 
 
 @given(sagas())

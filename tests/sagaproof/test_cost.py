@@ -8,7 +8,7 @@ import pytest
 
 from sagaproof.asl import parse
 from sagaproof.cost import MEMORY_MB, MILLISECONDS, PRICES, PathCost, dollars_per_million, path_costs
-from tests.sagaproof.test_order_saga import DEFINITION
+from tests.sagaproof.ours import DEFINITION
 
 EXHIBIT = parse((Path(__file__).parent / "exhibits" / "textbook.json").read_text())
 

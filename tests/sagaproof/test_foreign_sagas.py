@@ -17,7 +17,7 @@ from sagaproof.prover.draft import draft
 from sagaproof.prover.effects import CompensationEffect, Late, StepEffect
 from sagaproof.prover.explorer import understand
 from tests.sagaproof.edits import spots_of
-from tests.sagaproof.flows import flow, parallel
+from tests.sagaproof.flows import choice, flow, parallel
 
 SNS = {"Resource": "arn:aws:states:::sns:publish"}
 TRIP = (
@@ -210,11 +210,6 @@ def test_advice_is_kept_apart_from_what_is_lost() -> None:
 
 
 # --- Choices ---------------------------------------------------------------------------------------------------------
-
-
-def choice(variable: str, otherwise: str, then: str, **test: object) -> dict[str, Any]:
-    rule = {"Variable": variable, "Next": then, **(test or {"StringEquals": "OK"})}
-    return {"Type": "Choice", "Choices": [rule], "Default": otherwise}
 
 
 @pytest.mark.parametrize(("path", "variable"), [("$.payment", "$.payment.status"), (None, "$.paymentStatus")])

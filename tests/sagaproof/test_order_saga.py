@@ -10,19 +10,12 @@ from typing import Any
 import pytest
 
 from handlers.order.gateway import DOUBT_WINDOW_SECONDS
-from handlers.order.status import Status, StepName, allowed_from
+from handlers.order.status import Status, allowed_from
 from infra.order_saga.definition import ORDER_SAGA
-from infra.order_saga.machines import deployed_as
 from sagaproof import SagaError, compile_resumption, compile_saga, to_json
+from tests.sagaproof.ours import DEFINITION, RESOURCES, STATES
 from tests.sagaproof.statelint import problems
 
-RESOURCES = deployed_as(
-    {step_name.value: f"arn:aws:lambda:us-east-1:111122223333:function:{step_name.value}" for step_name in StepName},
-    "cesta-pedidos",
-    "https://sqs.us-east-1.amazonaws.com/111122223333/cesta-compensacao-falhou",
-)
-DEFINITION = compile_saga(ORDER_SAGA, RESOURCES)
-STATES: dict[str, Any] = DEFINITION["States"]
 HUMAN = "RegistrarRequerIntervencaoHumana"
 
 CATCHES = {

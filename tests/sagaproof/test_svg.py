@@ -13,7 +13,7 @@ from hypothesis import strategies as st
 from sagaproof.asl import parse
 from sagaproof.picture.layout import Link, Size, lay_out
 from sagaproof.picture.svg import svg
-from tests.sagaproof.test_order_saga import DEFINITION, STATES
+from tests.sagaproof.ours import DEFINITION, STATES
 
 GOOD = sorted((Path(__file__).parent / "good").iterdir())
 SPACE = "{http://www.w3.org/2000/svg}"

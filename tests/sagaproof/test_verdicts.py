@@ -11,9 +11,8 @@ from infra.order_saga.machines import our_machines
 from sagaproof import SagaError, explore, prove, read_effects
 from sagaproof.cli import main
 from sagaproof.prover import explorer
-from tests.sagaproof.flows import flow, parallel
+from tests.sagaproof.flows import choice, flow, parallel
 from tests.sagaproof.generated import VAGUE, counter
-from tests.sagaproof.test_foreign_sagas import choice
 
 SOUND = (
     "ChargeCard > PrintLabel ! RefundCard",

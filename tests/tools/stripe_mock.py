@@ -26,6 +26,8 @@ from tests.tools.required import missing
 if TYPE_CHECKING:
     from collections.abc import Generator
 
+NEXT_VERSION: Final = "2026-09-30.endive"
+"""The version of the API after the adapter's, which the mock does not accept."""
 _FOLDER: Final = Path(__file__).parent / "stripe-mock"
 _READY: Final = "Listening for HTTP at address: "
 

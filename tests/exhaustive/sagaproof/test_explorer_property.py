@@ -13,9 +13,8 @@ from sagaproof import compile_resumption, compile_saga
 from sagaproof.prover.derivation import effects_of
 from sagaproof.prover.explorer import explore
 from tests.sagaproof.growth import prove_of
-from tests.sagaproof.samples import compensable, pivot, resources, retriable, trip
+from tests.sagaproof.samples import compensable, pivot, resources, retriable, sagas, trip
 from tests.sagaproof.simulator import Run
-from tests.sagaproof.test_compiler import sagas
 
 if TYPE_CHECKING:
     from sagaproof import Saga

@@ -23,7 +23,7 @@ from handlers.payments.credentials import (
 )
 from handlers.payments.stripe import Stripe
 from handlers.saga.error_mapping import as_cesta_error
-from tests.gateway.test_stripe import Pool, answers
+from tests.gateway.scripted import Pool, answers
 from tests.inprocess.scene import CONFIRM, Scene
 
 if TYPE_CHECKING:

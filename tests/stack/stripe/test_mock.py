@@ -1,4 +1,4 @@
-"""Pix and 3-D Secure: each request of the adapter and each answer of the simulator is held to Stripe's mock."""
+"""Cards, Pix and 3-D Secure: each request of the adapter and each answer of the simulator is held to Stripe's mock."""
 
 import threading
 from dataclasses import replace
@@ -7,12 +7,13 @@ import pytest
 import urllib3
 
 from handlers.order.gateway import Method, PaymentRef, PaymentState, RefundState, Refusal
-from handlers.payments.stripe import Stripe
+from handlers.payments.stripe import VERSION, Stripe
 from infra.local.gateway.server import SimulatorServer
 from tests.gateway.adapters import Keys
+from tests.gateway.scripted import AMOUNT, stripe_on
 from tests.inprocess.gateway import Pool
 from tests.inprocess.scene import Scene
-from tests.tools.stripe_mock import HeldToStripe, stripe_mock
+from tests.tools.stripe_mock import NEXT_VERSION, HeldToStripe, stripe_mock
 
 BACK = "https://loja.example/volta?a=1"
 
@@ -21,6 +22,31 @@ BACK = "https://loja.example/volta?a=1"
 def mock():
     with stripe_mock() as running:
         yield running
+
+
+def test_the_mock_accepts_the_adapters_version_and_no_other(mock):
+    assert mock.version == VERSION
+    assert [mock.ask("GET", "/v1/refunds", version=one)[0] for one in (VERSION, NEXT_VERSION)] == [200, 400]
+
+
+@pytest.mark.parametrize(
+    "card", ["tok-ok", "tok-debito", "tok-recusa-saldo", "tok-recusa-autenticacao", "tok-processando"]
+)
+def test_stripe_takes_every_request_we_make_and_the_simulator_answers_as_stripe_would(mock, card):
+    """`HeldToStripe` fails at the first request or answer that Stripe's OpenAPI document does not have."""
+    scene = Scene()
+    pool = HeldToStripe(Pool(lambda: scene), mock)
+    gateway = stripe_on(pool, lambda: scene.now, scene.sleep)
+    payment_id = gateway.prepare("p-1", card_token=card, amount_cents=AMOUNT)
+    assert not isinstance(payment_id, Refusal)
+    ref = PaymentRef("p-1", payment_id, AMOUNT, key=1)
+    gateway.charge(ref, card_token=card)
+    scene.now += 600
+    paid = gateway.capture(ref).state is PaymentState.TAKEN
+    assert (gateway.refund(ref, number="1", amount_cents=90).state is RefundState.CONCLUIDO) is paid
+    assert len(gateway.refunds(ref)) == paid
+    gateway.cancel(ref)
+    assert [listed.payment_id for listed in gateway.payments_since(0)] == [payment_id]
 
 
 def waiting(mock, method, token):

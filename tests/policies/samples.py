@@ -1,0 +1,26 @@
+"""Values that several tests of the policies use."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from handlers.order.basket import OrderLine
+from handlers.order.orders import Order
+from handlers.order.sale import Cancellation, Origin, Sale
+from policies.stack import Stack
+
+# The longest name that a stack may have, and the longest region.
+LONGEST: Final = Stack("cesta-nome-de-vinte-letras", "ap-southeast-1", "123456789012", traced=True)
+ORDER: Final = Order(
+    "p-1",
+    (OrderLine("sku-1", 1, 1),),
+    1,
+    "2026-08-07T13:04:11.000Z",
+    freight_cents=1,
+    discount_cents=1,
+    faults={"ConfirmarPedido": "antes"},
+)
+CANCELLED: Final = Cancellation(1, ORDER.lines, 1, True, Origin.OWNER, ORDER.created_at, "key", "asked")
+SALE: Final = Sale(
+    {"cancelamentos": {"L": [{"M": CANCELLED.as_item()}]}}, "p-1", ORDER.lines, 1, None, (), None, (CANCELLED,), ()
+)
