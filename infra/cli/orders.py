@@ -61,10 +61,20 @@ def alarms(stack_name: str) -> Found:
 @STACK
 @JSON
 def leftovers(stack_name: str) -> Found:
-    """Show what `pulumi destroy` left behind, and how to delete it. Deletes nothing."""
+    """Show what `pulumi destroy` left behind, and how to delete it. Deletes nothing. Exits 1 if the stack runs."""
     from infra.ops.health.leftovers import leftovers as left_behind
+    from infra.ops.health.leftovers import still_deployed
 
-    found = left_behind(find_stack(stack_name))
+    stack = find_stack(stack_name)
+    deployed = still_deployed(stack)
+    found = [] if deployed else left_behind(stack)
+    view = {"stack": stack_name, "leftovers": found, "still_deployed": deployed}
+    if deployed:
+        refusal = (
+            f"Stack {stack_name} is still deployed: it has {', '.join(deployed)}.\n"
+            "Its tables and queues are in use. Check the name after -s, or let `pulumi destroy` finish first."
+        )
+        return Found(view, lambda: refusal, good=False)
     lines = [f"{item.kind:<10} {item.name}\n{'':<10} {item.delete}" for item in found]
     text = "\n".join(lines) or f"Nothing of stack {stack_name} is left in this account and region."
-    return Found({"stack": stack_name, "leftovers": found}, lambda: text)
+    return Found(view, lambda: text)

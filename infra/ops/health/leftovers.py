@@ -7,6 +7,7 @@ something still writes to a deleted one.
 from __future__ import annotations
 
 from dataclasses import dataclass
+from functools import partial
 from typing import TYPE_CHECKING
 
 from botocore.exceptions import ClientError
@@ -20,7 +21,13 @@ if TYPE_CHECKING:
 
     from infra.ops.deployed_stack import DeployedStack
 
-_ABSENT = {"ResourceNotFoundException", "AWS.SimpleQueueService.NonExistentQueue", "QueueDoesNotExist", "NoSuchEntity"}
+_ABSENT = {
+    "ResourceNotFoundException",
+    "AWS.SimpleQueueService.NonExistentQueue",
+    "QueueDoesNotExist",
+    "NoSuchEntity",
+    "StateMachineDoesNotExist",
+}
 
 
 @dataclass(frozen=True)
@@ -30,6 +37,15 @@ class Leftover:
     kind: str
     name: str
     delete: str
+
+
+def still_deployed(stack: DeployedStack) -> list[str]:
+    """The API's function and the machines that exist. While there is one, the stack's data is in use."""
+    api = stack.names.api_function
+    asks = {api: partial(stack.client("lambda").get_function_configuration, FunctionName=api)}
+    for arn in (*stack.machines.values(), stack.express_machine):
+        asks[arn.rpartition(":")[2]] = partial(stack.sfn.describe_state_machine, stateMachineArn=arn)
+    return [name for name, ask in asks.items() if _exists(ask)]
 
 
 def leftovers(stack: DeployedStack) -> list[Leftover]:
