@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import socket
 from typing import TYPE_CHECKING, Final
 
 import click
@@ -29,7 +30,8 @@ def panel(stack_name: str, port: int, url: str | None, load_balancer: str | None
         raise click.UsageError("--url and --load-balancer belong together: docs/panel.md shows how")
     stack = change(stack_name)
     door = _door(stack, port, url, load_balancer)
-    server = PanelServer(create_app(stack, door), host="0.0.0.0" if url else "127.0.0.1", port=port)  # noqa: S104
+    listener = socket.create_server(("0.0.0.0" if url else "127.0.0.1", port))  # noqa: S104
+    server = PanelServer(create_app(stack, door), listener)
     click.echo(f"Panel    {door.origin}\nCtrl-C ends it.")
     server.run()
 
