@@ -8,7 +8,7 @@ UV     := 0.13.9
 # uv installs no bytecode. Where Python may write none either, every process would compile the SDKs again.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help demo test test-all check fresh local format clean setup lock iam provider provider-record bench fuzz mutation scale campaign screenshots crash stateful worked-example
+.PHONY: help demo test test-all check fresh local api policies format clean setup lock iam provider provider-record bench fuzz mutation scale campaign screenshots crash stateful worked-example
 .DEFAULT_GOAL := demo
 
 help: ## this list
@@ -31,7 +31,13 @@ check: $(READY) ## lint, format, types, and who may import whom
 	$(BIN)/lint-imports --no-logo
 
 local: $(READY) ## run the local stack and the panel, until Ctrl-C
-	$(BIN)/cesta local
+	$(BIN)/cesta local --single
+
+api: $(READY) ## chalice local on the local stack, which it starts if none is running; reloads api/ and handlers/
+	$(BIN)/cesta api
+
+policies: $(READY) ## the policy tests: every role and person may do what they need, and no more
+	$(BIN)/python -m pytest -q tests/policies
 
 screenshots: $(READY) ## screenshots of the panel, with real orders -> docs/img (needs chromium)
 	$(BIN)/python -m tests.tools.pictures

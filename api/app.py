@@ -13,6 +13,7 @@ from chalicelib import cors, http_request
 from chalicelib.cancellations import cancel
 from chalicelib.customer_wait import offered_methods, pass_on_hint
 from chalicelib.first_release import accepted_before
+from chalicelib.local_server import require_stack
 from chalicelib.logs import describe, logger, set_order
 from chalicelib.order_status import order_view, receipt
 from chalicelib.orders import receive
@@ -56,6 +57,7 @@ P = ParamSpec("P")
 
 app = Chalice(app_name="cesta-api")
 quota = Quota()
+require_stack()
 aws.initialise()
 
 _MAYBE_CANCELLED = "O cancelamento pode ou não ter sido gravado. Repita a requisição com a mesma Idempotency-Key."

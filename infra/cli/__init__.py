@@ -19,7 +19,7 @@ def main() -> None:
 
 
 for _command in (
-    *(local.local, local.prove),
+    *(local.local, local.api, local.prove),
     *(orders.order, cancel.cancel, cases.cases, stock.stock, orders.alarms, orders.leftovers, panel.panel),
     *(saga.saga, policies.policies, migrate.migrate, doctor.doctor, events.events),
 ):

@@ -1,8 +1,11 @@
-"""``cesta local`` and ``cesta prove``: AWS on this machine, and the proofs."""
+"""``cesta local``, ``api`` and ``prove``: AWS on this machine, the API from its sources, and the proofs."""
 
 from __future__ import annotations
 
-import os
+import signal
+import sys
+from contextlib import suppress
+from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
 import click
@@ -10,8 +13,12 @@ import click
 from infra.cli.command import JSON, STACK, Command, Found, change, show
 
 if TYPE_CHECKING:
+    from collections.abc import Mapping
+
     from infra.acceptance.runner import ProofResult
     from infra.ops.deployed_stack import DeployedStack
+
+_TIME_SCALE: Final = 0.05
 
 
 def _overrides(_context: click.Context, _option: click.Parameter, typed: tuple[str, ...]) -> dict[str, str]:
@@ -37,6 +44,7 @@ _SET: Final = click.option(
 @click.command(cls=Command)
 @JSON
 @_SET
+@click.option("--single", is_flag=True, help="start none if a stack is running, and prefer the ports 4600 to 4602")
 @click.option("--panel-port", type=click.IntRange(1, 65535), help="port of the panel; a free one by default")
 @click.option("--aws-port", type=click.IntRange(1, 65535), help="port of the emulated AWS; a free one by default")
 @click.option(
@@ -45,39 +53,86 @@ _SET: Final = click.option(
 @click.option(
     "--time-scale",
     type=click.FloatRange(0.0001, 1),
-    default=0.05,
+    default=_TIME_SCALE,
     show_default=True,
     help="how long retries wait; 1 is real time",
 )
 def local(
-    panel_port: int | None, aws_port: int | None, gateway_port: int | None, time_scale: float, overrides: dict[str, str]
+    single: bool,
+    panel_port: int | None,
+    aws_port: int | None,
+    gateway_port: int | None,
+    time_scale: float,
+    overrides: dict[str, str],
 ) -> None:
     """Run AWS on this machine with everything deployed, and the panel, until Ctrl-C."""
-    from infra.local.processes import choose_port
-    from infra.local.running import announce, embedded
     from infra.local.seed import PRODUCTS
-    from infra.local.starting import progress, start
-    from infra.ops.panel.server import serve_beside
+    from infra.local.starting import Ports, progress, with_panel
 
+    ports = Ports(aws_port, gateway_port, panel_port)
     try:
-        with start(aws_port=aws_port, gateway_port=gateway_port, time_scale=time_scale, overrides=overrides) as stack:
-            endpoints = stack.endpoints()
-            announce(endpoints, stack.run_dir, os.getpid())
-            panel = serve_beside(embedded(endpoints), choose_port(panel_port, option="--panel-port"))
-            view: dict[str, Any] = {"panel": panel, **endpoints}
-            skus = ", ".join(f"{goods.sku} ({goods.units}, {goods.price_cents} centavos each)" for goods in PRODUCTS)
-            pulumi = "\n".join(f"  export {name}={value}" for name, value in stack.pulumi.items())
-            show(Found(view, lambda: _READY.format_map(view | {"skus": skus, "pulumi": pulumi})))
+        with with_panel(ports, single=single, time_scale=time_scale, overrides=overrides) as (view, stack):
+            if stack is None:
+                if any(ports) or overrides or time_scale != _TIME_SCALE:
+                    raise click.UsageError("A local stack is already running. End it first to use other options.")
+                show(Found(view, lambda: f"A local stack is already running.\n{_addresses(view)}"))
+                return
+            ready = _READY.format(
+                **view,
+                addresses=_addresses(view),
+                products=", ".join(f"{one.sku} ({one.units}, {one.price_cents} centavos each)" for one in PRODUCTS),
+                cesta=_own_command(),
+                pulumi="\n".join(f"  export {name}={value}" for name, value in stack.pulumi.items()),
+            )
+            show(Found(view, lambda: ready))
             stack.wait()
     except KeyboardInterrupt:
         progress.print("The local stack has ended")
 
 
 @click.command(cls=Command)
+@click.option("--port", type=click.IntRange(1, 65535), help="port of the API; 8000 by default, if that is free")
+def api(port: int | None) -> None:
+    """Run `chalice local` on the local stack, until Ctrl-C. Starts a stack if none is running.
+
+    The API has the settings of the deployed one, and is loaded again when a file in api/ or handlers/ changes.
+    """
+    from infra import INSTALLED
+    from infra.local.api_server import serve
+    from infra.local.errors import EmbeddedStackError
+    from infra.local.running import embedded, running_endpoints
+    from infra.local.starting import Ports, prefer_port, progress, with_panel
+
+    if INSTALLED:
+        raise click.UsageError("This runs the API from its sources: type it in a checkout.")
+    port = prefer_port(port, 8000, option="--port")
+    signal.signal(signal.SIGTERM, signal.default_int_handler)  # so that Chalice's server ends with us
+    with suppress(KeyboardInterrupt), with_panel(Ports(), single=True, time_scale=_TIME_SCALE) as (view, stack):
+
+        def still_runs() -> None:
+            if view not in running_endpoints():
+                raise EmbeddedStackError("The local stack has ended. Run `make api` again.")
+
+        click.echo(f"{'Using the running' if stack is None else 'Started a'} local stack:\n{_addresses(view)}\n")
+        serve(embedded(view), port, check=still_runs if stack is None else stack.check, say=progress.print)
+
+
+def _addresses(view: Mapping[str, Any]) -> str:
+    labels = ("Panel", "API", "AWS", "gateway")
+    return "\n".join(f"{label:<8} {view[label.lower()]}" for label in labels if label.lower() in view)
+
+
+def _own_command() -> str:
+    """How another terminal in this folder calls us: after `make local`, we are not on its PATH."""
+    command = Path(sys.executable).with_name("cesta")
+    return str(command.relative_to(Path.cwd())) if command.is_relative_to(Path.cwd()) else "cesta"
+
+
+@click.command(cls=Command)
 @STACK
 @JSON
 @_SET
-@click.option("--time-scale", type=click.FloatRange(0.0001, 1), default=0.05, hidden=True)
+@click.option("--time-scale", type=click.FloatRange(0.0001, 1), default=_TIME_SCALE, hidden=True)
 def prove(stack_name: str, time_scale: float, overrides: dict[str, str]) -> Found:
     """Run the proofs: on a local stack of their own, or on a stack on AWS that allows faults to be injected."""
     from infra.local.running import embedded
@@ -115,18 +170,15 @@ def _line(proof: ProofResult) -> str:
 
 
 _READY: Final = """\
-Panel    {panel}
-API      {api}
-AWS      {aws}
-gateway  {gateway}
-SKUs     {skus}
+{addresses}
+SKUs     {products}
 
 Watch a saga undo itself at {panel}/lab/
 Or try, in another terminal:
 
   curl -i -H 'Content-Type: application/json' -d '{{"pedidoId": "p-1", "sku": "sku-abc", "quantidade": 1, \
 "valorCentavos": 14000, "cartaoToken": "tok-ok"}}' {api}/pedidos
-  cesta order p-1
+  {cesta} order p-1
   curl -d '' {gateway}/_simulator/down    # an outage of the gateway, until .../up
 
 To change the infrastructure of this stack with `pulumi preview|up|refresh|destroy -s local`, paste this there first:

@@ -3,24 +3,16 @@
     eval "$(python -m infra.local.environment)"
     cd api && chalice local
 
-Chalice's own server then runs the app from its sources, against the stack of ``cesta local``, and reloads it on every
-change.
+`make api` does both, and also reloads on changes in `handlers/`.
 """
 
 from __future__ import annotations
 
 import shlex
 import sys
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
-from handlers.common.environment import (
-    ALLOWED_ORIGINS,
-    API_URL_BASE,
-    CREATED_QUEUE_URL,
-    FAULT_INJECTION,
-    ORDERS_TABLE,
-    STACK,
-)
+from handlers.common import environment
 from infra.local.running import running_embedded
 from infra.ops.errors import OpsError
 
@@ -29,11 +21,15 @@ if TYPE_CHECKING:
 
     from infra.ops.deployed_stack import DeployedStack
 
-PASSED_ON = (STACK, ORDERS_TABLE, CREATED_QUEUE_URL, FAULT_INJECTION, ALLOWED_ORIGINS)
-"""What the API reads. A shell takes over what we print, so nothing else on the stack may name a variable: not PATH."""
+_SETTINGS: Final = frozenset(value for name, value in vars(environment).items() if name.isupper())
+"""Every variable that a function can read. Which of them the API gets is decided by its component alone."""
 
-LEFT_OUT = (API_URL_BASE, "AWS_PROFILE", "AWS_SESSION_TOKEN")
-"""The links of Chalice's server must lead back to it, and the user's own AWS account must not be used."""
+PASSED_ON: Final = _SETTINGS - {environment.API_URL_BASE} | {"POWERTOOLS_SERVICE_NAME", "POWERTOOLS_LOG_LEVEL"}
+"""A shell takes over what we print, so the stack may name no other variable, such as PATH. Without the API's address,
+the links of Chalice's server lead back to it."""
+
+LEFT_OUT: Final = (*sorted(_SETTINGS), "AWS_PROFILE", "AWS_DEFAULT_PROFILE", "AWS_SESSION_TOKEN")
+"""Neither an earlier stack's settings nor the user's own AWS account may be used."""
 
 
 def api_environment(target: DeployedStack) -> dict[str, str]:
@@ -41,7 +37,7 @@ def api_environment(target: DeployedStack) -> dict[str, str]:
     functions: LambdaClient = target.client("lambda")
     deployed = functions.get_function_configuration(FunctionName=target.names.api_function)
     variables = deployed.get("Environment", {}).get("Variables", {})
-    return {name: variables[name] for name in PASSED_ON if name in variables} | target.environment
+    return {name: value for name, value in variables.items() if name in PASSED_ON} | target.environment
 
 
 def main() -> int:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import os
 import tempfile
+from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
@@ -35,18 +36,26 @@ def on_emulator(aws: AwsLocal) -> DeployedStack:
 
 def announce(endpoints: Mapping[str, Any], run_dir: Path, pid: int) -> None:
     """Let other commands on this machine find the stack that process ``pid`` keeps up."""
-    path = run_dir / _ANNOUNCEMENT
-    path.touch(mode=0o600)
-    path.write_text(json.dumps({"pid": pid, "endpoints": endpoints}))
+    draft = run_dir / f"{_ANNOUNCEMENT}.draft"
+    draft.touch(mode=0o600)
+    draft.write_text(json.dumps({"pid": pid, "endpoints": endpoints}))
+    draft.replace(run_dir / _ANNOUNCEMENT)  # nobody reads half of it
+
+
+def running_endpoints() -> list[dict[str, Any]]:
+    """What each running stack has announced, the newest first."""
+    found: dict[float, dict[str, Any]] = {}
+    for path in Path(tempfile.gettempdir()).glob(f"*/{_ANNOUNCEMENT}"):
+        with suppress(FileNotFoundError):  # that stack has just ended
+            if _is_ours(path) and psutil.pid_exists((announced := json.loads(path.read_text()))["pid"]):
+                found[path.stat().st_mtime] = announced["endpoints"]
+    return [found[started] for started in sorted(found, reverse=True)]
 
 
 def running_embedded() -> DeployedStack:
     """The stack that `cesta local` started last."""
-    found = [path for path in Path(tempfile.gettempdir()).glob(f"*/{_ANNOUNCEMENT}") if _is_ours(path)]
-    for path in sorted(found, key=lambda path: path.stat().st_mtime, reverse=True):
-        announced = json.loads(path.read_text())
-        if psutil.pid_exists(announced["pid"]):
-            return embedded(announced["endpoints"])
+    if running := running_endpoints():
+        return embedded(running[0])
     raise OpsError("No local stack is running. Start one with `cesta local` in another terminal, or name one with -s.")
 
 
