@@ -25,9 +25,9 @@ from infra.order_saga.permissions import ALL_ROLES
 from infra.settings import stack_file
 from policies.stack import Stack
 from tests.kit.crowd import order, put
+from tests.kit.panel import HOME, AnybodyAs
 from tests.kit.stories import logged
 from tests.stack.callers import called_by
-from tests.unit.panel.test_doors import HOME, AnybodyAs
 
 if TYPE_CHECKING:
     from infra.acceptance.workbench import Workbench

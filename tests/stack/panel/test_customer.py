@@ -9,9 +9,9 @@ from playwright.sync_api import expect
 
 from infra.acceptance.workbench import AMOUNT_CENTS
 from infra.ops.lab.stories import place
+from tests.kit.page_example import EXAMPLE
 from tests.stack.panel.visitor import flaws
 from tests.tools.pictures.sight import NEEDS_CHROMIUM
-from tests.world.api.test_page_example import EXAMPLE
 
 pytestmark = NEEDS_CHROMIUM
 

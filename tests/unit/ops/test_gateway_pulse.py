@@ -14,7 +14,7 @@ from infra.ops.deployed_stack import DeployedStack
 from infra.ops.health.gateway_pulse import read_pulse
 from infra.ops.panel.app import create_app
 from infra.ops.phrases.words import ENGLISH, Words
-from tests.unit.panel.test_doors import AnybodyAs
+from tests.kit.panel import AnybodyAs
 
 NOW = datetime(2026, 11, 27, 6, 12, 30, tzinfo=UTC)
 Heard = dict[float, tuple[int, int]]

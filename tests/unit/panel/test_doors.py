@@ -13,12 +13,11 @@ from flask import g
 
 from infra.ops.panel import doors
 from infra.ops.panel.app import create_app
-from infra.ops.panel.doors import Laptop, LoadBalancer, signed_in
+from infra.ops.panel.doors import LoadBalancer, signed_in
+from tests.kit.panel import HOME, AnybodyAs
 from tests.kit.stories import stack_of
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from flask.testing import FlaskClient
 
     from infra.ops.deployed_stack import DeployedStack
@@ -26,14 +25,6 @@ if TYPE_CHECKING:
 
 BALANCER = "arn:aws:elasticloadbalancing:sa-east-1:111122223333:loadbalancer/app/panel/50dc6c495c0c9188"
 KEY = ec.generate_private_key(ec.SECP256R1())
-HOME = "http://127.0.0.1:4680"
-
-
-class AnybodyAs(Laptop):
-    """A laptop whose every connection is the user's own."""
-
-    def who(self, environ: Mapping[str, str]) -> str | None:
-        return self.person
 
 
 @pytest.fixture

@@ -8,8 +8,8 @@ from infra.ops.lab.scenes import scenes_of
 from infra.ops.orders.order import read_order
 from infra.ops.panel.app import create_app
 from infra.ops.phrases.words import Words
+from tests.kit.panel import HOME, AnybodyAs
 from tests.kit.stories import ID, STORIES, stack_of
-from tests.unit.panel.test_doors import HOME, AnybodyAs
 
 
 @pytest.mark.parametrize(

@@ -12,8 +12,8 @@ import pytest
 
 from infra.ops.panel.app import create_app
 from infra.ops.phrases.words import PORTUGUESE, Words
+from tests.kit.panel import HOME, AnybodyAs
 from tests.kit.stories import ID, STORIES, TOKEN, stack_of, view_of
-from tests.unit.panel.test_doors import HOME, AnybodyAs
 
 if TYPE_CHECKING:
     from tests.kit.stories import Story

@@ -9,8 +9,8 @@ import pytest
 from botocore.exceptions import ClientError, EndpointConnectionError, ReadTimeoutError, UnauthorizedSSOTokenError
 
 from infra.ops.panel.app import create_app
+from tests.kit.panel import HOME, AnybodyAs
 from tests.kit.stories import ID, STORIES, FakeAws, stack_of
-from tests.unit.panel.test_doors import HOME, AnybodyAs
 
 
 def _get(path: str, home: str = HOME) -> Any:

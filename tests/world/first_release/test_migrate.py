@@ -12,8 +12,8 @@ from infra.ops.panel.app import create_app
 from tests.inprocess.functions import ORDERS, RESERVATIONS, STOCK_TABLE
 from tests.inprocess.world import HOUR, Order
 from tests.kit.dynamo import InTheWayError
+from tests.kit.panel import HOME, AnybodyAs
 from tests.kit.stories import FakeAws
-from tests.unit.panel.test_doors import HOME, AnybodyAs
 from tests.world.first_release.conftest import STATES, state_with
 
 CASE = state_with(status="REQUER_INTERVENCAO_HUMANA", charge="APROVADA", refund="INICIADO", held=2)

@@ -18,8 +18,8 @@ from infra.ops.panel.app import create_app
 from infra.ops.phrases.words import PORTUGUESE, Words
 from tests.inprocess.functions import CREATED, installed
 from tests.inprocess.world import DAY, Order
+from tests.kit.panel import HOME, AnybodyAs
 from tests.kit.stories import stack_of
-from tests.unit.panel.test_doors import HOME, AnybodyAs
 from tests.world.cancellation.shop import ONE, Shop
 
 STEPS = [state for state, station in STATIONS.items() if station in OUT]

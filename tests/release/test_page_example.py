@@ -9,8 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from infra import ROOT
-from tests.kit.markdown import blocks
+from tests.kit.page_example import EXAMPLE
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -18,7 +17,6 @@ if TYPE_CHECKING:
 NODE = shutil.which("node")
 pytestmark = pytest.mark.skipif(NODE is None, reason="needs node")
 
-(EXAMPLE,) = ("\n".join(block.lines) for block in blocks(ROOT / "docs/api.md") if block.tag == "js")
 PAGE = """
 const asked = [], answers = JSON.parse(process.argv[1]);
 globalThis.localStorage = {};
