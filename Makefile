@@ -17,11 +17,12 @@ help: ## this list
 demo: $(READY) ## deploy a local stack and run the acceptance scenarios
 	$(BIN)/cesta prove
 
-# Three workers on two cores, because the tests mostly wait. Tests that share a stack stay in one worker.
-test: $(READY) ## the everyday tests, with real orders through a local stack
-	$(BIN)/python -m pytest -n 3 --no-loadscope-reorder -m "not slow"
+# These only compute. Each worker imports all tests, and the Pulumi program's tests stay in one: more than four gain little.
+test: $(READY) ## the everyday tests: no server, no installation and no sleep
+	$(BIN)/python -m pytest -n logical --maxprocesses 4 --no-loadscope-reorder -m "not slow"
 
-test-all: test ## also the slow ones: Pulumi's engine, upgrades, installations, browsers
+# Three workers on two cores, because these tests often wait. Tests that share a stack stay in one worker.
+test-all: test ## also the slow ones: local stacks, browsers, upgrades, installations, exhaustive searches
 	$(BIN)/python -m pytest -n 3 --no-loadscope-reorder -m slow
 
 check: $(READY) ## lint, format, types, and who may import whom

@@ -16,7 +16,7 @@ from infra import ROOT
 from infra.cli import main
 from infra.settings import Settings, declared
 from tests.compatibility.facts import REQUIRES, stateful_resources
-from tests.program.harness import GATEWAY, run_program
+from tests.program.harness import shared_run
 
 _LINE = {"sku": "S" * 64, "quantidade": 1000, "precoCentavos": 10**9}
 _REQUESTS = {
@@ -213,7 +213,7 @@ def _signature(name, function, *, implemented=False):
 
 
 def stack():
-    run = run_program("prod", GATEWAY)
+    run = shared_run("prod")
     yield from (("outputs", name) for name in run.exports)
     yield from stateful_resources((one.urn, one.inputs) for one in run.resources)
     yield from (("handlers", one.inputs["handler"]) for one in run.of("lambda/function:Function"))

@@ -9,6 +9,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from itertools import groupby
 from typing import TYPE_CHECKING, Any, Final, cast
+from unittest.mock import patch
 
 import pytest
 from botocore.exceptions import ClientError
@@ -153,7 +154,8 @@ def recorded(name: str) -> list[Request]:
 def _call(method: Callable[..., object], instead: Mapping[str, object]) -> None:
     wanted = [name for name in method.__annotations__ if name != "return"]
     try:
-        method(**{name: instead.get(name, ARGUMENTS.get(name, 1)) for name in wanted})
+        with patch("time.sleep"):  # a refused transaction is tried again after a pause
+            method(**{name: instead.get(name, ARGUMENTS.get(name, 1)) for name in wanted})
     except ClientError:
         raise
     except Exception as error:  # what a repository makes of an odd answer is another test's

@@ -14,7 +14,7 @@ from infra.order_saga.registry import REGISTRY
 from policies.resources import on_resources
 from policies.stack import Stack
 from tests.policies.rules import TAKEN_BY
-from tests.program.dry_run import ACCOUNT, REGION, arn_of, run_program, stack_file
+from tests.program.dry_run import ACCOUNT, REGION, arn_of, shared_run
 
 if TYPE_CHECKING:
     from tests.program.dry_run import Run
@@ -36,12 +36,8 @@ PARTS: Final = frozenset(
 
 @pytest.fixture(scope="module")
 def run() -> Run:
-    return run_program(
-        "prod",
-        stack_file("prod")
-        | {"cesta:stripeEvents": "aws.partner/stripe.com/ed_1", "cesta:warehouse": "true", "cesta:pix": "true"}
-        | {"cesta:expressLane": "true"},
-    )
+    options = {"stripeEvents": "aws.partner/stripe.com/ed_1", "warehouse": "true", "pix": "true", "expressLane": "true"}
+    return shared_run("prod", options | {"permissionsBoundary": PROD.boundary})
 
 
 def test_every_policy_of_the_program_is_in_the_list(run: Run) -> None:
@@ -56,10 +52,9 @@ def test_every_policy_of_the_program_is_in_the_list(run: Run) -> None:
         assert not {"inlinePolicies", "managedPolicyArns"} & resource.inputs.keys()
 
 
-def test_every_role_of_the_program_has_the_permissions_boundary() -> None:
+def test_every_role_of_the_program_has_the_permissions_boundary(run: Run) -> None:
     """One without it could not be made by the pipeline, or be made administrator."""
-    settings = {"cesta:permissionsBoundary": PROD.boundary, "cesta:expressLane": "true"}
-    roles = run_program("prod", stack_file("prod") | settings).of("iam/role:Role")
+    roles = run.of("iam/role:Role")
     assert {role.physical_name for role in roles} == {f"cesta-{name}-role" for name in TAKEN_BY}
     assert {role.inputs.get("permissionsBoundary") for role in roles} == {PROD.boundary}
 

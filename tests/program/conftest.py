@@ -4,22 +4,22 @@ from __future__ import annotations
 
 import pytest
 
-from tests.program.harness import GATEWAY, Run, run_program, stack_file
+from tests.program.harness import GATEWAY, Run, run_program, shared_run
 
 
 @pytest.fixture(scope="session")
 def dev() -> Run:
-    return run_program("dev", stack_file("dev"))
+    return shared_run("dev")
 
 
 @pytest.fixture(scope="session")
 def prod() -> Run:
-    return run_program("prod", stack_file("prod"))
+    return shared_run("prod")
 
 
 @pytest.fixture(scope="session")
 def local() -> Run:
-    return run_program("local", stack_file("local"))
+    return shared_run("local")
 
 
 @pytest.fixture(scope="session")
@@ -27,6 +27,7 @@ def otherwise() -> Run:
     """A stack with the settings that the shipped ones leave alone."""
     changed = {
         "alertsEmail": "oncall@shop.example",
+        "apiUrl": "https://api.shop.example/v1",
         "allowedOrigins": "https://shop.example, https://app.example",
         "ordersPerSecond": "300",
         "requestsPerSecond": "4000",

@@ -8,7 +8,7 @@ from __future__ import annotations
 import json
 import logging
 from dataclasses import dataclass, field
-from functools import partial
+from functools import cache, partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final, TypeAlias, cast
 
@@ -21,12 +21,12 @@ from infra.program import program
 from infra.settings import stack_file
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
+    from collections.abc import Callable, Mapping
 
     from google.protobuf import empty_pb2
     from pulumi.runtime.proto import resource_pb2
 
-__all__ = ["ACCOUNT", "REGION", "Resource", "Run", "arn_of", "run_program", "stack_file"]
+__all__ = ["ACCOUNT", "REGION", "Resource", "Run", "arn_of", "run_program", "shared_run", "stack_file"]
 
 Inputs: TypeAlias = "dict[str, Any]"
 """JSON: its values are of any type."""
@@ -265,6 +265,20 @@ def run_program(
         dry_run=first_preview,
     )
     return run
+
+
+def shared_run(stack: str, settings: Mapping[str, str] | None = None) -> Run:
+    """The run of a shipped stack with these ``cesta:`` settings changed, made once in a process.
+
+    Do not change what it returns. A test that patches the program calls `run_program`.
+    """
+    changed = {f"cesta:{name}": value for name, value in (settings or {}).items()}
+    return _run_once(stack, frozenset((stack_file(stack) | changed).items()))
+
+
+@cache
+def _run_once(stack: str, config: frozenset[tuple[str, str]]) -> Run:
+    return run_program(stack, dict(sorted(config)))
 
 
 def _no_zip(package: zips.Package) -> Path:

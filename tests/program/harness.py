@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import runpy
+from contextlib import chdir
+
 from handlers.order.status import StepName
 from infra.components import zips
 from infra.names import step_base
-from tests.program.dry_run import ACCOUNT, REGION, Resource, Run, run_program, stack_file
+from tests.program.dry_run import ACCOUNT, REGION, Resource, Run, run_program, shared_run, stack_file
 
 __all__ = [
     "ACCOUNT",
@@ -16,8 +19,10 @@ __all__ = [
     "STEPS",
     "Resource",
     "Run",
+    "program_file",
     "queue_arn",
     "run_program",
+    "shared_run",
     "stack_file",
 ]
 
@@ -31,3 +36,9 @@ FUNCTIONS = ("api", "iniciador", "conciliador", "decisor", "publicador", *STEPS)
 def queue_arn(name: str) -> str:
     """ARN of a queue in the account the monitor answers for."""
     return f"arn:aws:sqs:{REGION}:{ACCOUNT}:{name}"
+
+
+def program_file() -> None:
+    """What ``pulumi-language-python-exec`` does."""
+    with chdir(ROOT / "infra"):
+        runpy.run_path("__main__.py", run_name="__main__")

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from infra.rest_api.cors import GATEWAY_RESPONSES, allow_origins
-from tests.program.harness import ACCOUNT, GATEWAY, REGION, run_program
+from tests.program.harness import ACCOUNT, REGION, shared_run
 
 if TYPE_CHECKING:
     from tests.program.harness import Resource, Run
@@ -75,7 +75,7 @@ def test_other_apis_can_still_log_when_the_stack_that_made_the_role_is_destroyed
 
 @pytest.mark.parametrize(("access_logs", "logs"), [("account-role", True), ("none", False)])
 def test_a_stack_may_log_by_the_role_the_account_has(access_logs: str, logs: bool) -> None:
-    run = run_program("dev", GATEWAY | {"cesta:accessLogs": access_logs})
+    run = shared_run("dev", {"accessLogs": access_logs})
     assert ("accessLogSettings" in only(run, "apigateway/stage:Stage").inputs) is logs
     assert not run.of("apigateway/account:Account")
     assert not run.of("iam/rolePolicyAttachment:RolePolicyAttachment")

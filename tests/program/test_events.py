@@ -7,7 +7,7 @@ import pytest
 from infra.components.events import WAREHOUSE_EVENTS
 from infra.rest_api.openapi import API_DIR, load_app, openapi
 from infra.settings import Authorizer
-from tests.tools.provider.stacks import declared
+from tests.program.dry_run import shared_run
 from tests.world.events.contract import DOCUMENT
 
 RELEASING = ("efetivar-reserva", "conciliador", "decisor")
@@ -15,7 +15,7 @@ RELEASING = ("efetivar-reserva", "conciliador", "decisor")
 
 @pytest.fixture(scope="module")
 def run():
-    return declared("prod", {"warehouse": "true"})
+    return shared_run("prod", {"warehouse": "true"})
 
 
 def test_the_only_stream_has_only_keys(run):

@@ -14,7 +14,7 @@ from infra.order_saga.followed import express_in_use
 from infra.order_saga.kept import steps_in_order
 from infra.settings import SettingsError, load
 from sagaproof import Times, compile_saga
-from tests.tools.provider.stacks import declared
+from tests.program.dry_run import shared_run
 
 ARN = "arn:aws:states:us-east-1:111122223333:stateMachine:cesta-saga-expressa"
 
@@ -25,7 +25,7 @@ def test_with_the_lane_off_nothing_of_it_is_deployed(prod):
 
 
 def test_the_lane_is_one_machine_that_hands_over_to_the_saga_and_logs_only_errors():
-    run = declared("prod", {"expressLane": "true"})
+    run = shared_run("prod", {"expressLane": "true"})
     express = run.one("sfn/stateMachine:StateMachine", "cesta-saga-expressa")
     assert (express.inputs["type"], express.inputs["loggingConfiguration"]["level"]) == ("EXPRESS", "ERROR")
     hand_over = json.loads(express.inputs["definition"])["States"]["IniciarSagaPadrao"]["Parameters"]

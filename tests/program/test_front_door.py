@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from infra.names import API_STAGE
-from tests.program.harness import GATEWAY, queue_arn, run_program
+from tests.program.harness import GATEWAY, queue_arn, run_program, shared_run
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -81,15 +81,16 @@ def trigger_of(folder: Path, extra: str, monkeypatch: pytest.MonkeyPatch) -> str
 
 
 CUSTOMERS = {
-    "cesta:authorizer": "cognito",
-    "cesta:cognitoUserPoolArn": "arn:aws:cognito-idp:us-east-1:123456789012:userpool/us-east-1_AbC",
+    "authorizer": "cognito",
+    "cognitoUserPoolArn": "arn:aws:cognito-idp:us-east-1:123456789012:userpool/us-east-1_AbC",
+    "requestsPerSecond": "400",
 }
 
 
 @pytest.mark.parametrize(("settings", "scheme"), [({}, "awsSigv4"), (CUSTOMERS, "cognito_user_pools")])
 def test_every_route_asks_for_credentials(settings: dict[str, str], scheme: str) -> None:
-    body = run_program("prod", GATEWAY | settings).body()
-    name = settings.get("cesta:authorizer", "iam")
+    body = shared_run("prod", settings).body()
+    name = settings.get("authorizer", "iam")
     assert set(body["securityDefinitions"]) == {name, "iam"}
     for path in [path for path in body["paths"] if path.startswith("/entregas/")]:
         assert body["paths"].pop(path)["post"]["security"] == [{"iam": []}]
@@ -100,7 +101,7 @@ def test_every_route_asks_for_credentials(settings: dict[str, str], scheme: str)
 
 
 def test_where_customers_call_the_api_one_machine_gets_a_share_of_its_requests(prod: Run) -> None:
-    run = run_program("prod", GATEWAY | CUSTOMERS | {"cesta:requestsPerSecond": "400"})
+    run = shared_run("prod", CUSTOMERS)
     (acl,), (association,) = run.of("wafv2/webAcl:WebAcl"), run.of("wafv2/webAclAssociation:WebAclAssociation")
     ((rule,), default) = acl.inputs["rules"], acl.inputs["defaultAction"]
     assert default == {"allow": {}}

@@ -8,7 +8,7 @@ import pytest
 
 from infra.components import steps
 from infra.names import step_base
-from tests.program.harness import FUNCTIONS, GATEWAY, run_program
+from tests.program.harness import FUNCTIONS
 
 if TYPE_CHECKING:
     from tests.program.harness import Run
@@ -88,6 +88,5 @@ def test_faults_are_injected_only_where_the_stack_says_so(
         assert run.variables(base)["FAULT_INJECTION"] == injected
 
 
-def test_the_api_links_to_the_address_the_stack_gives() -> None:
-    run = run_program("dev", GATEWAY | {"cesta:apiUrl": "https://api.shop.example/v1"})
-    assert run.variables("api")["API_URL_BASE"] == "https://api.shop.example/v1"
+def test_the_api_links_to_the_address_the_stack_gives(otherwise: Run) -> None:
+    assert otherwise.variables("api")["API_URL_BASE"] == "https://api.shop.example/v1"

@@ -8,9 +8,9 @@ from infra import settings
 from infra.order_saga.permissions import policies_of
 from policies.stack import Stack
 from tests.kit.iam import Request, allowed_by
-from tests.program.dry_run import ACCOUNT, REGION, Run
+from tests.program.dry_run import ACCOUNT, REGION, Run, shared_run
 from tests.tools.provider import recording
-from tests.tools.provider.stacks import ALL_OPTIONS, CHANGED, STACKS, declared
+from tests.tools.provider.stacks import ALL_OPTIONS, CHANGED, STACKS
 from tests.tools.provider.tofu import PROVIDER, ProviderError, install
 
 PROD = Stack("cesta", REGION, ACCOUNT)
@@ -32,7 +32,7 @@ CHECKED_AGAINST = {
 
 @pytest.fixture(scope="module")
 def run() -> Run:
-    return declared("prod", ALL_OPTIONS)
+    return shared_run("prod", ALL_OPTIONS)
 
 
 @pytest.fixture
@@ -57,7 +57,7 @@ def test_the_deployer_may_make_every_call_of_the_provider(run: Run, statements) 
 @pytest.mark.parametrize("stack", STACKS)
 def test_every_type_of_resource_was_recorded_with_this_provider(run: Run, stack: str) -> None:
     recorded = recording.read()
-    types = {resource.typ for resource in (*run.resources, *declared(stack, {}).resources)}
+    types = {resource.typ for resource in (*run.resources, *shared_run(stack, {}).resources)}
     assert (types - set(recorded["types"]), recorded["provider"]) == (set(), PROVIDER), "run `make provider-record`"
 
 

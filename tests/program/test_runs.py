@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import runpy
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, cast
 
@@ -13,7 +12,7 @@ import yaml
 from handlers.saga import wiring
 from infra.components import zips
 from infra.names import Names
-from tests.program.harness import FUNCTIONS, GATEWAY, ROOT, run_program, stack_file
+from tests.program.harness import GATEWAY, ROOT, program_file, run_program, stack_file
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -70,27 +69,10 @@ def test_who_deploys_without_the_runtimes_python_is_told(monkeypatch: pytest.Mon
         assert any("no bytecode" in warning for warning in run_program("dev", GATEWAY).warnings) is told
 
 
-def execute() -> None:
-    """What ``pulumi-language-python-exec`` does."""
-    runpy.run_path("__main__.py", run_name="__main__")
-
-
-def test_pulumis_executor_can_run_the_file(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.chdir(ROOT / "infra")
-    run = run_program(
-        "dev", stack_file("dev") | {"aws:allowedAccountIds": '["123456789012"]'}, what=execute, real_zips=True
-    )
-    assert len(run.of("lambda/function:Function")) == len(FUNCTIONS)
-    assert run.exports["tabelaPedidos"] == run.exports["ordersTable"] == "cesta-dev-pedidos"
-    for name in ("handlers", "api"):
-        assert (ROOT / ".cesta" / "build" / f"{name}.zip").stat().st_size < 1_000_000
-
-
 def test_the_laptops_open_stack_never_reaches_an_aws_account(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.chdir(ROOT / "infra")
     monkeypatch.delenv("PULUMI_DEBUG_PROVIDERS", raising=False)
     with pytest.raises(pulumi.RunError, match="Run: cesta local"):
-        run_program("local", stack_file("local"), what=execute)
+        run_program("local", stack_file("local"), what=program_file)
 
 
 def test_the_project_file_points_at_the_program() -> None:

@@ -17,7 +17,7 @@ from infra.local.aws.monitor import from_wire, to_wire
 from infra.local.aws.resources import Resource
 from infra.local.errors import DeployError
 from tests.kit.texts import CHARACTERS
-from tests.program.dry_run import run_program, stack_file
+from tests.program.dry_run import shared_run
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -36,7 +36,7 @@ def test_every_call_in_the_table_exists() -> None:
 
 @pytest.mark.parametrize("stack", ["local", "dev", "prod"])
 def test_every_property_of_every_stack_is_known(stack: str) -> None:
-    for declared in run_program(stack, stack_file(stack)).resources:
+    for declared in shared_run(stack).resources:
         inputs = {name: value for name, value in declared.inputs.items() if value is not None}
         Resource(declared.typ, declared.name, PLACE).check(inputs)
 

@@ -6,11 +6,12 @@ from pathlib import Path
 
 from infra.local.aws.kinds import Place
 from infra.local.aws.resources import Resource
-from tests.tools.provider.stacks import ALL_OPTIONS, declared
+from tests.program.dry_run import shared_run
+from tests.tools.provider.stacks import ALL_OPTIONS
 
 
 def test_the_event_bus_and_the_web_acl_are_created_changed_and_deleted(emulator) -> None:
-    run, made = declared("prod", ALL_OPTIONS), []
+    run, made = shared_run("prod", ALL_OPTIONS), []
 
     def create(type_, **known):
         one = run.of(type_)[0]

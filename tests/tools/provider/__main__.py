@@ -13,10 +13,11 @@ from infra.local.aws.emulator import AwsLocal, start_emulator
 from infra.local.processes import Guardian, choose_port
 from policies.account import boundary
 from policies.stack import Stack
+from tests.program.dry_run import shared_run
 from tests.tools.provider import recording
 from tests.tools.provider.permissions import needed
 from tests.tools.provider.proxy import Proxy, proxy_before
-from tests.tools.provider.stacks import ALL_OPTIONS, CHANGED, STACKS, declared
+from tests.tools.provider.stacks import ALL_OPTIONS, CHANGED, STACKS
 from tests.tools.provider.tofu import ProviderError, Tofu, install
 from tests.tools.provider.translate import CODE, translate
 
@@ -35,7 +36,7 @@ def plan(tofu: Tofu) -> None:
     runs = {}
     for stack in STACKS:
         for label, settings in ((stack, {}), (f"{stack}-all-options", ALL_OPTIONS)):
-            runs[label] = declared(stack, settings)
+            runs[label] = shared_run(stack, settings)
             print(f"{label}: {len(runs[label].resources)} resources", flush=True)
     tofu.write(translate(runs, tofu.schemas))
     print("Validating and planning", flush=True)
@@ -65,7 +66,7 @@ def _expect_a_warning(tofu: Tofu) -> None:
 def record(tofu: Tofu, proxy: Proxy, aws: AwsLocal) -> None:
     policy = boundary(Stack("cesta", aws.region, aws.account_id))
     aws.client("iam").create_policy(PolicyName="cesta-boundary", PolicyDocument=json.dumps(policy))
-    run, changed = declared("prod", ALL_OPTIONS), declared("prod", CHANGED)
+    run, changed = shared_run("prod", ALL_OPTIONS), shared_run("prod", CHANGED)
     print("1/3 Creating", flush=True)
     tofu.write(translate({"prod": run}, tofu.schemas))
     tofu.run("apply", "-auto-approve")

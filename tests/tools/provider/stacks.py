@@ -2,13 +2,10 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from infra import ROOT
-from tests.program.dry_run import ACCOUNT, REGION, Run, run_program, stack_file
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
+from tests.program.dry_run import ACCOUNT, REGION
 
 STACKS: Final = sorted(file.name.split(".")[1] for file in ROOT.glob("Pulumi.*.yaml"))
 ALL_OPTIONS: Final = {
@@ -38,7 +35,3 @@ CHANGED: Final = ALL_OPTIONS | {
     "tracing": "false",
 }
 """The second deployment of a recording, after which the stack can be destroyed."""
-
-
-def declared(stack: str, settings: Mapping[str, str]) -> Run:
-    return run_program(stack, stack_file(stack) | {f"cesta:{name}": value for name, value in settings.items()})

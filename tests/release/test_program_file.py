@@ -1,0 +1,11 @@
+"""The file that Pulumi runs, which installs the requirements and builds the real zips."""
+
+from tests.program.harness import FUNCTIONS, ROOT, program_file, run_program, stack_file
+
+
+def test_pulumis_executor_can_run_the_file() -> None:
+    run = run_program("dev", stack_file("dev") | {"aws:allowedAccountIds": '["123456789012"]'}, what=program_file)
+    assert len(run.of("lambda/function:Function")) == len(FUNCTIONS)
+    assert run.exports["tabelaPedidos"] == run.exports["ordersTable"] == "cesta-dev-pedidos"
+    for name in ("handlers", "api"):
+        assert (ROOT / ".cesta" / "build" / f"{name}.zip").stat().st_size < 1_000_000

@@ -1,0 +1,86 @@
+"""Many orders wait together, with production's times and Stripe's rate limit."""
+
+from collections import Counter
+from contextlib import suppress
+from functools import partial
+
+from handlers.common.clock import from_iso
+from handlers.customer_wait.limits import LOOKS_PER_SECOND
+from infra.local.gateway.answers import RefusedError
+from infra.ops.orders.facts import plain
+from tests.inprocess.functions import DECIDER, HERE, HUMAN
+from tests.inprocess.promises import broken_at_rest
+from tests.inprocess.traffic import Traffic
+from tests.inprocess.world import HOUR, MINUTE, START
+from tests.world.customer_wait.shop import DEADLINE, QUOTAS, Shop, Waiting
+
+
+class Crowd(Traffic):
+    """Traffic whose executions also go on when a wait times out or is answered."""
+
+    def __init__(self):
+        super().__init__(seed=35)
+        HERE.world = self
+        self.tables[QUOTAS], self.dynamo.keys = {}, {**self.dynamo.keys, QUOTAS: "cota"}
+        self.machines._follow = self.follow
+        self.paid = {}
+
+    def follow(self, execution):
+        def go_on():
+            if execution.ready and execution.wakes_at <= self.now:
+                self.advance(execution)
+                self.follow(execution)
+
+        if execution.ready:
+            self.at(execution.wakes_at, go_on)
+
+    def pay(self, order, *, hints):
+        order_id = order.order_id
+        with suppress(RefusedError):
+            payment = plain(self.row(order_id))["cobranca"]["pagamentoId"]
+            self.gateway.act(payment, "pay" if "pix" in order.card_token else "authenticate")
+            self.paid[order_id] = (self.now, hints)
+        if hints:
+            (execution,) = self.executions_of(order_id)
+            self.invoke(DECIDER, order_id, {"acordar": order_id}, lambda _: self.follow(execution)).start()
+
+
+def check_payments_around_the_deadline(size):
+    shop = Crowd()
+    for number in range(size):
+        order = Waiting(f"p-{number}", {"sku-abc": 1}, shop.dice.choice(("tok-pix", "tok-3ds")))
+        placed, spread = START + number / 5, shop.dice.choice((8, 90, 800))
+        shop.at(placed, partial(shop.post, order))
+        paid = placed + DEADLINE + shop.dice.uniform(-spread, spread)
+        shop.at(paid, partial(shop.pay, order, hints=number % 2 == 0))
+    shop.settle(START + HOUR)
+    slowest = {True: 0, False: 0}
+    for payment in shop.payments():
+        row = plain(shop.row(payment["order"]))
+        paid_at, hinted = shop.paid.get(payment["order"], (float("inf"), None))
+        if row["status"] == "CONFIRMADO":
+            assert payment["captured"] == row["valorCentavos"]
+            confirmed = next(from_iso(one["em"]) for one in row["eventos"] if one["status"] == "CONFIRMADO")
+            slowest[hinted] = max(slowest[hinted], confirmed - paid_at)
+        else:
+            assert (row["motivo"], payment["status"]) == ("PagamentoExpiradoError", "canceled")
+            assert paid_at > from_iso(row["pagarAte"])
+    ends = shop.count("status")
+    print(f"{dict(ends)}; slowest with a hint {slowest[True]:.1f} s, without {slowest[False]:.0f} s")  # noqa: T201
+    assert len(shop.payments()) == size
+    assert min(ends["CONFIRMADO"], ends["FALHOU_COMPENSADO"]) >= size / 5
+    assert slowest[True] <= 10 and slowest[False] <= 5 * MINUTE
+    assert not shop.sqs.queues[HUMAN].messages
+    assert broken_at_rest(shop) == []
+
+
+def test_look_ups_of_unpaid_orders_leave_room_for_one_that_is_paid():
+    shop = Shop(stock={"sku-abc": 30})
+    shop.call_seconds = 0
+    for number in range(30):
+        shop.post(Waiting(f"p-{30 - number}", {"sku-abc": 1}))
+    shop.after(MINUTE + 0.5)
+    assert Counter(map(int, shop.looked_at)) == {START + MINUTE: LOOKS_PER_SECOND}
+    shop.customer("pay")
+    shop.hint()
+    assert shop.after(0.1) == "CONFIRMADO"
