@@ -1,10 +1,15 @@
-"""The requests that cancel and pack an order, through the real API."""
+"""The requests that read, cancel and pack an order, through the real API."""
 
 import json
 
 from tests.inprocess.functions import API, gateway_event
 
 SHOP = {"identity": {"userArn": "arn:aws:sts::111122223333:assumed-role/loja/s"}}
+
+
+def customer(name):
+    """The request context of somebody who is signed in."""
+    return {"authorizer": {"claims": {"sub": name}}}
 
 
 def send(world, route, body=None, *, order_id="p-1", key=None, caller=None):
@@ -22,6 +27,19 @@ def send(world, route, body=None, *, order_id="p-1", key=None, caller=None):
     return process
 
 
+def answer_of(process):
+    """Status and body, once the request has ended."""
+    while not process.ended:
+        process.step()
+    if process.outcome.error is not None:
+        raise process.outcome.error
+    return process.outcome.value["statusCode"], json.loads(process.outcome.value["body"])
+
+
+def get(world, order_id="p-1", **how):
+    return answer_of(send(world, "/pedidos/{pedidoId}", order_id=order_id, **how))[1]
+
+
 def lines(units):
     return {"itens": [{"sku": sku, "quantidade": n} for sku, n in units.items()]} if units else {}
 
@@ -30,11 +48,11 @@ def cancel(world, units=None, *, key="k", **how):
     return send(world, "/pedidos/{pedidoId}/cancelamentos", lines(units), key=key, **how)
 
 
-def pack(world, state="SEPARANDO", **how):
-    return send(world, "/entregas/{pedidoId}", {"estado": state}, caller=SHOP, **how)
+def pack(world, state="SEPARANDO", *, order_id="p-1", caller=SHOP, **more):
+    return send(world, "/entregas/{pedidoId}", {"estado": state, **more}, order_id=order_id, caller=caller)
 
 
 def body_of(process):
     """The answer, with a problem's kind as its ``estado``."""
-    body = json.loads(process.outcome.value["body"])
+    _, body = answer_of(process)
     return body | {"estado": body["type"].rpartition(":")[2]} if "type" in body else body

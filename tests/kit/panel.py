@@ -17,10 +17,8 @@ class AnybodyAs(Laptop):
 
 def page(stack, path, language="en"):
     """A page of the panel, as text."""
-    answer = (
-        create_app(stack, AnybodyAs(4680, "joana"))
-        .test_client()
-        .get(path, base_url=HOME, query_string={"lang": language})
-    )
-    assert answer.status_code == 200, answer.text
+    client = create_app(stack, AnybodyAs(4680, "joana")).test_client()
+    answer = client.get(path, base_url=HOME, query_string={"lang": language})
+    if answer.status_code != 200:
+        raise LookupError(f"{path}: {answer.status}\n{answer.text}")
     return html.unescape(answer.text)

@@ -7,8 +7,8 @@ import pytest
 from infra.components.events import WAREHOUSE_EVENTS
 from infra.rest_api.openapi import API_DIR, load_app, openapi
 from infra.settings import Authorizer
+from tests.kit.event_contract import DOCUMENT
 from tests.program.dry_run import shared_run
-from tests.world.events.contract import DOCUMENT
 
 RELEASING = ("efetivar-reserva", "conciliador", "decisor")
 

@@ -21,7 +21,7 @@ from infra.ops.doctor.events import publishing
 from infra.ops.doctor.findings import Result, Target
 from infra.ops.events.tail import listening
 from infra.settings import stack_file
-from tests.world.events.contract import checked
+from tests.kit.event_contract import checked
 
 ADDRESSES = """
 def handler(event, context):

@@ -25,11 +25,11 @@ from infra.ops.inventory.goods import Goods, new_product
 from infra.ops.simulated_gateway import play_customer, waiting_order
 from tests.inprocess.cancelling import lines
 from tests.kit.books import items, price_left, restocked, scan
+from tests.kit.event_contract import checked
 from tests.kit.machine_metrics import counted
 from tests.tools.campaign.confirmations import Confirmations
 from tests.tools.campaign.judge import Shelf, Traces
 from tests.tools.campaign.plan import PRICE, WAITING
-from tests.world.events.contract import checked
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -7,9 +7,9 @@ import uuid
 from infra.components.functions import memory_mb
 from tests.inprocess.functions import ORDERS, PUBLISHER, installed
 from tests.inprocess.world import HOUR, Order, World
+from tests.kit.bus import Bus, report
 from tests.tools.scale.money import LAMBDA_CALL, LAMBDA_GB_SECOND, LAMBDA_LOG_KB, LOG_GB, READ_UNIT, WRITE_UNIT
 from tests.tools.scale.usage import AWS_CALL_MS, PROCESSOR_MB, size_of
-from tests.world.events.bus import Bus, report
 
 EVENT = 1.0
 """Dollars per million."""

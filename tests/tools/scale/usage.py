@@ -14,7 +14,7 @@ from sagaproof.cost import START_AND_END
 from tests.inprocess.functions import FUNCTIONS, ORDERS, RESERVATIONS, STOCK_TABLE, installed
 from tests.inprocess.process import GATEWAY
 from tests.inprocess.world import HOUR, INDEXES, Order, World
-from tests.world.events.bus import report
+from tests.kit.bus import report
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence

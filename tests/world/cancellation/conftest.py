@@ -1,14 +1,12 @@
 import pytest
 
-from tests.inprocess.functions import installed
-from tests.world.cancellation.shop import Shop
-from tests.world.events.bus import Bus
+from tests.inprocess.scene import ORDER
+from tests.kit.bus import Bus
 
 
-@pytest.fixture
-def shop():
-    with installed() as here:
-        here.world = Shop()
-        yield here.world
-        # This holds every event of the test to docs/asyncapi.yaml.
-        assert set(here.world.events) <= set(Bus(here.world).kinds())
+@pytest.fixture(autouse=True)
+def _every_event_is_as_documented(here):
+    yield
+    shop = here.world
+    published = (shop.clients.get("events") or Bus(shop)).kinds()
+    assert shop.row(ORDER) is None or set(shop.events) <= set(published)

@@ -9,11 +9,11 @@ from handlers.deciding.decisions import Choice, Progress
 from infra.local.gateway.answers import UNAVAILABLE
 from infra.ops.errors import CaseRefusedError
 from tests.inprocess import person
-from tests.inprocess.functions import CREATED, HERE, STOCK_TABLE
+from tests.inprocess.functions import CREATED, STOCK_TABLE
 from tests.inprocess.process import Moment
 from tests.inprocess.scene import CAPTURE, REFUND
 from tests.inprocess.world import DAY, HOUR, PRICE
-from tests.world.cancellation.shop import ONE, TOTAL, Shop
+from tests.kit.shop import ONE, TOTAL, Shop
 
 STEPS = ("DevolverEstoque", "DevolverPagamento", "ConcluirCancelamento")
 
@@ -79,7 +79,7 @@ def test_one_that_never_starts_is_a_case_after_a_day(shop):
 
 @pytest.mark.parametrize("step", STEPS)
 def test_a_stopped_execution_is_one_case_that_can_only_be_retried(shop, step):
-    HERE.world = shop = Shop(stops_in=[step])
+    shop = Shop(stops_in=[step])
     shop.sell()
     shop.cancel(ONE)
     shop.wait()

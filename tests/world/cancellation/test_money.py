@@ -14,8 +14,7 @@ from tests.inprocess.functions import CONCILIADOR, RESERVATIONS, STOCK_TABLE
 from tests.inprocess.process import Moment
 from tests.inprocess.scene import REFUND
 from tests.inprocess.world import DAY, PRICE, Order
-from tests.world.cancellation.shop import ONE, TOTAL
-from tests.world.customer_wait.shop import Waiting
+from tests.kit.shop import ONE, TOTAL, Waiting
 
 
 @pytest.mark.parametrize("seed", range(40))
@@ -55,7 +54,7 @@ def test_a_paid_pix_is_refunded(shop):
     shop.post(Waiting())
     shop.wait(1)
     assert shop.cancel() == "pedido-em-andamento"
-    shop.gateway.act_for_order("p-1", "pay")
+    shop.customer("pay")
     for key, units in (("a", ONE), ("b", None)):
         shop.wait()
         shop.cancel(units, key)

@@ -7,7 +7,7 @@ from handlers.deciding.decisions import Choice
 from tests.inprocess.process import Moment
 from tests.inprocess.scene import CAPTURE, REFUND
 from tests.inprocess.world import DAY, HOUR, PRICE
-from tests.world.cancellation.shop import ONE, TOTAL
+from tests.kit.shop import ONE, TOTAL
 
 
 def lose(shop, name):

@@ -4,7 +4,6 @@ import json
 import os
 import random
 from collections import Counter
-from types import SimpleNamespace
 from unittest.mock import patch
 
 import pytest
@@ -15,9 +14,9 @@ from infra.cli import main
 from infra.ops.errors import CaseRefusedError
 from tests.inprocess import cancelling
 from tests.inprocess.cancelling import SHOP, body_of, send
-from tests.inprocess.functions import HERE, STOCK_TABLE
+from tests.inprocess.functions import STOCK_TABLE
 from tests.inprocess.world import DAY, PRICE, Order
-from tests.world.cancellation.shop import ONE, TOTAL, Shop
+from tests.kit.shop import ONE, TOTAL, Shop
 
 ROUTE = "/pedidos/{pedidoId}/cancelamentos"
 
@@ -180,7 +179,6 @@ def test_support_cancels_nothing_if_the_order_shipped_since_it_looked(shop):
 
 
 def test_the_command_says_what_it_would_do_and_then_does_it(shop):
-    shop.clients["sts"] = SimpleNamespace(get_caller_identity=lambda: {"Arn": "ana"})
 
     def run(*more):
         with patch("infra.cli.cancel.change", return_value=shop.target):
@@ -200,7 +198,7 @@ def test_the_command_says_what_it_would_do_and_then_does_it(shop):
 def test_200_cancellations_race_the_warehouse_and_each_is_refunded_or_packed(shop):
     draw, ends = random.Random(1), Counter()  # noqa: S311
     for _ in range(200):
-        HERE.world = shop = Shop()
+        shop = Shop()
         shop.sell()
         shop.interleaved = True
         racers = [cancelling.cancel(shop), cancelling.pack(shop)]

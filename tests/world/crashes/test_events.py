@@ -7,7 +7,7 @@ import pytest
 from tests.inprocess.functions import PUBLISHER
 from tests.inprocess.process import Moment
 from tests.inprocess.world import HOUR, Order, World
-from tests.world.events.bus import Bus
+from tests.kit.bus import Bus
 
 
 def published(here, point=None, moment=None):

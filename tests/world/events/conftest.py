@@ -3,7 +3,7 @@ import pytest
 from tests.inprocess.functions import installed
 from tests.inprocess.scene import Scene
 from tests.inprocess.world import HOUR, Order
-from tests.world.events.bus import Bus
+from tests.kit.bus import Bus
 
 
 @pytest.fixture

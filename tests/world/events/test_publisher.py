@@ -20,11 +20,11 @@ from tests.inprocess.person import decide
 from tests.inprocess.scene import AMOUNT, LINES, charge
 from tests.inprocess.stepfunctions import FakeStepFunctions
 from tests.inprocess.world import DAY, HOUR, Order
+from tests.kit.bus import get, report
+from tests.kit.event_contract import MESSAGES, checked
 from tests.kit.iam import allowed_by
 from tests.policies.requests import as_iam_sees, named
 from tests.policies.rules import OURS
-from tests.world.events.bus import get, report
-from tests.world.events.contract import MESSAGES, checked
 
 SOLD = ["PedidoRecebido", "PedidoConfirmado", "PedidoPago"]
 UNDONE = ["PedidoRecebido", "PedidoDesfazendo", "PedidoFalhou"]

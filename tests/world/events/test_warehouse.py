@@ -8,7 +8,7 @@ from click.testing import CliRunner
 
 from infra.cli import main
 from tests.inprocess.process import Moment
-from tests.world.events.bus import get, report
+from tests.kit.bus import get, report
 
 
 @pytest.fixture(autouse=True)
@@ -91,3 +91,12 @@ def test_a_bad_report_gets_a_problem_and_changes_nothing(scene, state, more, pro
     before = deepcopy(scene.tables)
     assert report(scene, state, **more)[1]["type"] == f"urn:cesta:problema:{problem}"
     assert scene.tables == before
+
+
+@pytest.mark.xfail(strict=True, raises=AssertionError, reason="no event has a tracking code that was corrected")
+def test_a_corrected_tracking_code_is_published(scene, bus):
+    report(scene, "SEPARANDO")
+    for code in ("AB000000011BR", "AB000000022BR"):
+        report(scene, "DESPACHADA", rastreio=code)
+    last = bus.drain()[-1]
+    assert (last["detail-type"], last["detail"]["rastreio"]) == ("RastreioAlterado", "AB000000022BR")

@@ -10,7 +10,7 @@ from handlers.common import environment
 from tests.inprocess.cancelling import body_of, cancel
 from tests.inprocess.functions import API, CREATED, CREATED_DLQ, gateway_event, switch_lane
 from tests.inprocess.world import HOUR, MINUTE, Order, World
-from tests.world.events.bus import Bus, get
+from tests.kit.bus import Bus, get
 from tests.world.express.lane import SOLD, STEPS, UNDONE, Lane
 
 ORDERS = {

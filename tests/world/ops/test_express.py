@@ -19,8 +19,8 @@ from infra.ops.phrases.words import PORTUGUESE, Words
 from tests.inprocess.functions import CREATED, installed
 from tests.inprocess.world import DAY, Order
 from tests.kit.panel import HOME, AnybodyAs
+from tests.kit.shop import ONE, Shop
 from tests.kit.stories import stack_of
-from tests.world.cancellation.shop import ONE, Shop
 
 STEPS = [state for state, station in STATIONS.items() if station in OUT]
 SOLD = dict.fromkeys(OUT, "done")

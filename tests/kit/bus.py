@@ -5,7 +5,7 @@ import json
 from tests.inprocess.functions import API, EVENTS_DLQ, ORDERS, PUBLISHER, gateway_event
 from tests.inprocess.sqs import Queue
 from tests.inprocess.world import DAY
-from tests.world.events.contract import checked
+from tests.kit.event_contract import checked
 
 WAREHOUSE = {"identity": {"userArn": "arn:aws:sts::111122223333:assumed-role/warehouse/1"}}
 

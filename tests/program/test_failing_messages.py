@@ -1,0 +1,36 @@
+"""SQS leaves a message out of ApproximateAgeOfOldestMessage from its third receive on, so age alone misses it."""
+
+import re
+
+import pytest
+
+from handlers.saga.sagas import MACHINES
+from infra.components.observability.alarms import NOTICE, SUPPRESSED, alarms, customers_hurt
+from infra.components.observability.series import Sources
+from infra.names import Names
+from tests.tools.provider.stacks import ALL_OPTIONS, declared
+
+
+@pytest.fixture(scope="module")
+def program():
+    return declared("prod", ALL_OPTIONS)
+
+
+@pytest.mark.xfail(strict=True, raises=AssertionError, reason="the warehouse's queue has no dead-letter queue")
+def test_a_paid_order_that_the_warehouse_keeps_failing_on_is_set_aside(program):
+    assert "redrivePolicy" in program.one("sqs/queue:Queue", "cesta-separacao").inputs
+
+
+@pytest.mark.xfail(strict=True, raises=AssertionError, reason="no alarm that fires then is part of the rule")
+def test_customers_count_as_affected_while_the_starter_fails_on_every_order(program):
+    sources = Sources(Names("prod"), {machine.key: "arn" for machine in MACHINES}, warehouse=True)
+    by_name = {one.suffix: one for one in alarms(sources)}
+    greatest_age = 2 * program.one("sqs/queue:Queue", "cesta-pedidos-criados").inputs["visibilityTimeoutSeconds"]
+    # Nothing starts, so sem-vendas has no data. The messages are in flight, so none is visible.
+    firing = {"iniciador-falhou"}
+    if greatest_age > by_name["pedidos-parados"].threshold:
+        firing.add("pedidos-parados")
+    firing |= {one + NOTICE for one in firing & set(SUPPRESSED)}
+    rule = customers_hurt({one: one for one in (*by_name, *(one + NOTICE for one in SUPPRESSED))})
+    rule = re.sub(r'ALARM\("(.+?)"\)', lambda found: str(found[1] in firing), rule)
+    assert eval(re.sub("OR|AND|NOT", lambda word: word[0].lower(), rule))  # noqa: S307 - only truth values are left
