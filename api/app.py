@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import json
-import os
-import time
 from functools import wraps
 from typing import TYPE_CHECKING, ParamSpec, cast
 
@@ -38,25 +36,24 @@ from chalicelib.quota import LOOK_SECONDS, ORDER_SECONDS, Quota
 from chalicelib.shipments import parse_report, record_report
 from chalicelib.starter import QueueMessage, Starter
 
-from handlers.cancellation.sales import Sales
-from handlers.common import aws, environment, settings
+from handlers.common import aws, environment, host, settings
 from handlers.common.metrics import Metric, emit
-from handlers.express.lane import Lane
 from handlers.order.first_release import UnmigratedRowError
-from handlers.order.orders import Orders, OrderSummary
 from handlers.order.sale import Origin
-from handlers.outage.admission import admission
-from handlers.warehouse.shipments import Shipments
+from handlers.outage.admission import Admission
+from handlers.outage.limits import charge_wait_seconds
+from handlers.wiring import repositories
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
     from chalice.app import HeadersType, Request, SQSEvent
 
+    from handlers.order.orders import OrderSummary
+
 P = ParamSpec("P")
 
 app = Chalice(app_name="cesta-api")
-quota = Quota()
 require_stack()
 aws.initialise()
 
@@ -97,7 +94,7 @@ def post_order() -> Response:
     queue_url = settings.required(environment.CREATED_QUEUE_URL)
     key = http_request.header(request, "Idempotency-Key")
     content = read_object(http_request.body(request), http_request.header(request, "Content-Type"))
-    if (stored := accepted_before(content, key, caller, _orders)) is not None:
+    if (stored := accepted_before(content, key, caller, repositories.orders)) is not None:
         link = _link(request, "/pedidos", stored.order.order_id)
         return _json(202, receipt(stored.order.order_id, stored.status, link), {"Location": link})
     posted = parse_order(
@@ -127,12 +124,12 @@ def post_order() -> Response:
         owner=owner,
         customer=http_request.customer_id(caller),
         link=link,
-        orders=_orders(),
+        orders=repositories.orders(),
         # With a group for each caller, SQS hands over the others' orders first when one caller floods the queue.
         send=lambda body: aws.sqs().send_message(
             QueueUrl=queue_url, MessageBody=body, MessageGroupId=owner or order_id
         ),
-        now=time.time,
+        now=host.now,
         express=settings.flag(environment.EXPRESS_LANE),
     )
     return _json(202, answer, {"Location": link})
@@ -154,14 +151,14 @@ def post_payment_hint(pedidoId: str) -> Response:  # noqa: N803 - the name of th
     give_up = parse_hint(read_object(http_request.body(request), http_request.header(request, "Content-Type")))
     found = _own_order(request, pedidoId)
     link = _link(request, f"/pedidos/{pedidoId}/pagamento", pedidoId)
-    pass_on_hint(found, give_up=give_up, now=time.time)
+    pass_on_hint(found, give_up=give_up)
     return _json(202, receipt(pedidoId, found.status, link))
 
 
 def _own_order(request: Request, order_id: str) -> OrderSummary:
     caller = _caller(request, LOOK_SECONDS)
     _require_order_id(request, order_id)
-    found = _orders().read_summary(order_id)
+    found = repositories.orders().read_summary(order_id)
     # 404 also for another caller's order: a 403 would tell that it exists.
     if found is None or found.owner != http_request.owner(caller):
         raise OrderNotFoundError
@@ -176,8 +173,7 @@ def post_shipment(pedidoId: str) -> Response:  # noqa: N803 - the name of the pa
     _require_warehouse(request)
     _require_order_id(request, pedidoId)
     report = parse_report(read_object(http_request.body(request), http_request.header(request, "Content-Type")))
-    shipments = Shipments(aws.dynamodb(), settings.required(environment.ORDERS_TABLE), now=time.time)
-    return _json(200, record_report(pedidoId, report, shipments))
+    return _json(200, record_report(pedidoId, report, repositories.shipments()))
 
 
 @app.route("/pedidos/{pedidoId}/cancelamentos", methods=["POST"], content_types=["*/*"])
@@ -209,9 +205,9 @@ def _cancel(request: Request, order_id: str, origin: Origin) -> Response:
     answer = cancel(
         order_id,
         parse_cancellation(content, key=key, origin=origin, from_shop=_is_shop(caller)),
-        sales=_sales(),
+        sales=repositories.sales(),
         send=lambda body: aws.sqs().send_message(QueueUrl=queue_url, MessageBody=body, MessageGroupId=order_id),
-        now=time.time,
+        now=host.now,
     )
     return _json(202, answer)
 
@@ -221,16 +217,16 @@ def starter(event: SQSEvent) -> dict[str, list[dict[str, str]]]:
     """Start the saga of each order in the batch."""
     messages = [QueueMessage(str(record["messageId"]), str(record["body"])) for record in event.to_dict()["Records"]]
     starter = Starter(
-        _orders(),
+        repositories.orders(),
         aws.stepfunctions(),
         settings.required(environment.ORDER_MACHINE_ARN),
         settings.seconds(environment.SECONDS_PER_START),
-        admission(time.time, logger),
+        _admission(),
         aws.sqs,
         settings.optional(environment.CREATED_DLQ_URL),
-        sales=_sales(),
+        sales=repositories.sales(),
         cancellation_arn=settings.optional(environment.CANCELLATION_MACHINE_ARN),
-        lane=Lane(aws.dynamodb(), settings.required(environment.ORDERS_TABLE), now=time.time),
+        lane=repositories.lane(),
         express_arn=settings.optional(environment.EXPRESS_MACHINE_ARN),
     )
     return starter.start_batch(messages)
@@ -240,7 +236,7 @@ def starter(event: SQSEvent) -> dict[str, list[dict[str, str]]]:
 def front_door(event: Request, get_response: Callable[[Request], Response]) -> Response:
     """Make every refusal a problem answer, also Chalice's own, and add the CORS headers."""
     set_order(None, http_request.request_id_of(event.context))
-    origins = cors.origins(os.environ.get(environment.ALLOWED_ORIGINS, ""))
+    origins = cors.origins(settings.optional(environment.ALLOWED_ORIGINS) or "")
     origin = cast("Mapping[str, str]", event.headers).get("origin")
     if origins and event.method == "OPTIONS":
         headers = cors.headers(origin, origins, preflight=True)
@@ -273,7 +269,7 @@ def _caller(request: Request, seconds: float) -> str:
     """Who is calling, if within the quota. The shop's own systems have none: all its orders may come from one."""
     caller = http_request.caller_of(request.context)
     if http_request.is_customer(caller):
-        quota.take(caller, seconds, time.time)
+        _quota().take(caller, seconds, host.now)
     return caller
 
 
@@ -298,17 +294,23 @@ def _require_order_id(request: Request, order_id: str) -> None:
     set_order(order_id, http_request.request_id_of(request.context))
 
 
-def _sales() -> Sales:
-    return Sales(aws.dynamodb(), settings.required(environment.ORDERS_TABLE), now=time.time)
+@host.once
+def _quota() -> Quota:
+    return Quota()
 
 
-def _orders() -> Orders:
-    return Orders(aws.dynamodb(), settings.required(environment.ORDERS_TABLE), now=time.time)
+@host.once
+def _admission() -> Admission | None:
+    """None where orders do not wait for the gateway."""
+    if not charge_wait_seconds():
+        return None
+    first_gateway = settings.required(environment.GATEWAYS).split(",")[0]
+    return Admission(repositories.marks(), repositories.circuits(), first_gateway, host.now, logger)
 
 
 def _link(request: Request, path: str, order_id: str) -> str:
     base = http_request.base_url(
-        os.environ.get(environment.API_URL_BASE), request.context, http_request.header(request, "host"), path
+        settings.optional(environment.API_URL_BASE), request.context, http_request.header(request, "host"), path
     )
     return f"{base}/pedidos/{order_id}"
 

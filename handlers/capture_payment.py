@@ -12,11 +12,10 @@ from handlers.order.errors import AutorizacaoVencidaError, CapturaParcialError, 
 from handlers.order.gateway import PaymentState
 from handlers.order.ledger import ChargeState
 from handlers.order.status import Status, StepName
-from handlers.outage.payments import payment_may_wait
-from handlers.outage.steps import waiting_out_outages
+from handlers.outage.payments import waiting_out_outages
 from handlers.payments.gateways import unchanged
-from handlers.saga import wiring
 from handlers.saga.runtime import step
+from handlers.wiring import payments, repositories
 
 if TYPE_CHECKING:
     from handlers.order.ledger import LedgerCharge, PaymentLedger
@@ -67,5 +66,5 @@ def _in_full(order_id: str, charge: LedgerCharge) -> Capture:
 @step(StepName.CAPTURE_PAYMENT)
 def handler(event: StepEvent) -> Capture:
     """The Lambda entry point."""
-    with waiting_out_outages(event, payment_may_wait):
-        return capture(event.order_id, ledger=wiring.ledger(), gateways=wiring.gateways())
+    with waiting_out_outages(event, payments.outages()):
+        return capture(event.order_id, ledger=repositories.ledger(), gateways=payments.gateways())

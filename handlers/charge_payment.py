@@ -7,10 +7,11 @@ RECEBIDO, does not charge.
 from __future__ import annotations
 
 import math
-import time
 from dataclasses import replace
+from functools import partial
 from typing import TYPE_CHECKING, Final, TypedDict, cast
 
+from handlers.common import host
 from handlers.customer_wait.limits import TICK_SECONDS
 from handlers.customer_wait.step import CustomerWait, wait_seconds
 from handlers.key_check.entry import reports_keys
@@ -37,15 +38,17 @@ from handlers.order.gateway import (
 )
 from handlers.order.ledger import ChargeState, LedgerCharge
 from handlers.order.status import Status, StepName
-from handlers.outage.breaker import Breaker, breaker_for
-from handlers.outage.steps import charge_may_wait, waiting_out_outages
+from handlers.outage.breaker import Breaker
+from handlers.outage.steps import charge_may_wait, takes_part
 from handlers.payments.gateways import unchanged
 from handlers.payments.refunds import undo_payment
-from handlers.saga import wiring
 from handlers.saga.runtime import step
 from handlers.saga.sagas import EXPRESS
+from handlers.wiring import payments, repositories
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
+
     from handlers.common.clock import Clock
     from handlers.order.gateway import PaymentGateway
     from handlers.order.ledger import OrderToCharge, PaymentLedger
@@ -71,6 +74,7 @@ def charge_card(
     ledger: PaymentLedger,
     gateways: Gateways,
     now: Clock,
+    new_wait: Callable[..., CustomerWait],
     breaker: Breaker | None = None,
     retried: bool = False,
 ) -> Authorisation:
@@ -79,12 +83,12 @@ def charge_card(
     if order is None:
         raise ErroInesperado(order_id, "not in the orders table; nothing was charged, find out who started the saga")
     try:
-        return _attempt(order_id, order, ledger, gateways, now, breaker, retried=retried)
+        return _attempt(order_id, order, ledger, gateways, now, new_wait, breaker, retried=retried)
     except ConflitoTransitorioError:
         # A customer who gives up makes our conditional writes fail. That is no failure to count, show or retry.
         if order.gave_up or (order := ledger.read_to_charge(order_id)) is None or not order.gave_up:
             raise
-    return _attempt(order_id, order, ledger, gateways, now, breaker, retried=retried)
+    return _attempt(order_id, order, ledger, gateways, now, new_wait, breaker, retried=retried)
 
 
 def _attempt(
@@ -93,6 +97,7 @@ def _attempt(
     ledger: PaymentLedger,
     gateways: Gateways,
     now: Clock,
+    new_wait: Callable[..., CustomerWait],
     breaker: Breaker | None,
     *,
     retried: bool,
@@ -110,7 +115,7 @@ def _attempt(
     if charge is not None and charge.state is ChargeState.CANCELADA:
         raise _cancelled_untried(order_id)
     if charge is not None and (order.gave_up or order.pay_by is not None):
-        wait = CustomerWait(order_id, order, charge, gateways.by_name(order_id, charge.gateway), ledger, now, breaker)
+        wait = new_wait(order_id, order, charge, gateways.by_name(order_id, charge.gateway), breaker=breaker)
         return _decide(order_id, charge, wait.outcome(retried=retried), ledger, gateways, now)
     # A Pix's code says nothing about the card networks: each one would close the breaker in their outage.
     breaker = None if order.method is Method.PIX else breaker
@@ -134,7 +139,7 @@ def _attempt(
     if breaker is not None:
         breaker.record(charge, payment)
     if order.method is not None and payment.state is PaymentState.AWAITING_CUSTOMER and payment.action is not None:
-        wait = CustomerWait(order_id, order, charge, gateways.by_name(order_id, charge.gateway), ledger, now)
+        wait = new_wait(order_id, order, charge, gateways.by_name(order_id, charge.gateway))
         raise wait.begin(order.method, payment.action)
     return _decide(order_id, charge, payment, ledger, gateways, now)
 
@@ -302,20 +307,24 @@ def _ledger_disagrees(order_id: str, gateway_did: str) -> ErroInesperado:
     )
 
 
-@reports_keys
+@partial(reports_keys, payments.new_connection)
 @step(StepName.CHARGE_PAYMENT)
 def handler(event: StepEvent) -> Authorisation:
     """The Lambda entry point."""
-    if f"-saga-{EXPRESS.key}:" in event.execution and not wiring.gateways().first()[1].traits.fence:
+    if f"-saga-{EXPRESS.key}:" in event.execution and not payments.gateways().first()[1].traits.fence:
         # The settings forbid it, but a run may outlive the deployment that ends the lane and changes the gateway.
         raise ConflitoTransitorioError(event.order_id, "its gateway has no fence, so the Standard machine charges it")
-    breaker = breaker_for(event)
-    with waiting_out_outages(event, charge_may_wait, known_down=lambda: breaker is not None and breaker.is_open):
+    breaker = Breaker(event, repositories.circuits(), host.now) if takes_part(event) else None
+    ledger, waits, quotas = repositories.ledger(), repositories.waits(), repositories.quotas()
+    with payments.outages().waiting_out(
+        event, charge_may_wait, known_down=lambda: breaker is not None and breaker.is_open
+    ):
         return charge_card(
             event.order_id,
-            ledger=wiring.ledger(),
-            gateways=wiring.gateways(),
-            now=time.time,
+            ledger=ledger,
+            gateways=payments.gateways(),
+            now=host.now,
+            new_wait=partial(CustomerWait, ledger=ledger, waits=waits, quotas=quotas, now=host.now),
             breaker=breaker,
             retried=event.attempt > 0,
         )

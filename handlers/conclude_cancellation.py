@@ -5,7 +5,7 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import TYPE_CHECKING, TypedDict
 
-from handlers.cancellation.steps import is_due, sale_of, sales
+from handlers.cancellation.steps import is_due, sale_of
 from handlers.order.errors import (
     ConflitoTransitorioError,
     ErroInesperado,
@@ -13,8 +13,8 @@ from handlers.order.errors import (
 )
 from handlers.order.gateway import RefundState
 from handlers.order.status import StepName
-from handlers.saga import wiring
 from handlers.saga.runtime import step
+from handlers.wiring import payments, repositories
 
 if TYPE_CHECKING:
     from handlers.order.sale import Sale
@@ -30,13 +30,13 @@ class Concluded(TypedDict):
 @step(StepName.CONCLUDE_CANCELLATION)
 def handler(event: StepEvent) -> Concluded:
     """The Lambda entry point."""
-    sale = sale_of(event)
+    sale = sale_of(event, repositories.sales())
     if not is_due(sale, event):
         return {"concluido": False}
     if sale.by_hand("estornoManual"):
         _record_refunds(sale)
-        sale = sale_of(event)
-    if not (is_due(sale, event) and sales().conclude(sale)):
+        sale = sale_of(event, repositories.sales())
+    if not (is_due(sale, event) and repositories.sales().conclude(sale)):
         raise ConflitoTransitorioError(event.order_id, "its row changed just now; try again")
     return {"concluido": True}
 
@@ -47,8 +47,8 @@ def _record_refunds(sale: Sale) -> None:
         return
     # A person must be able to close the case of a gateway that is gone.
     with suppress(GatewayIndisponivelError, ErroInesperado):
-        gateway = wiring.gateways().by_name(sale.order_id, sale.charge.gateway)
+        gateway = payments.gateways().by_name(sale.order_id, sale.charge.gateway)
         for refund in set(gateway.refunds(sale.charge.ref(sale.order_id))).difference(sale.refunds):
             # A failure that they were not shown would count as paid by hand. The reconciler makes a case of it.
             if refund.state is not RefundState.FALHOU:
-                wiring.ledger().record_refund(sale.order_id, refund)
+                repositories.ledger().record_refund(sale.order_id, refund)

@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING, TypedDict
 
 from handlers.order.errors import ErroInesperado
 from handlers.order.status import Status, StepName
-from handlers.saga import wiring
 from handlers.saga.runtime import step
+from handlers.wiring import repositories
 
 if TYPE_CHECKING:
     from handlers.order.orders import Orders
@@ -37,4 +37,4 @@ def confirm(order_id: str, *, orders: Orders) -> Confirmation:
 @step(StepName.CONFIRM_ORDER)
 def handler(event: StepEvent) -> Confirmation:
     """The Lambda entry point."""
-    return confirm(event.order_id, orders=wiring.orders())
+    return confirm(event.order_id, orders=repositories.orders())

@@ -7,22 +7,17 @@ It also wakes orders that wait for their customer, because no other role may ans
 from __future__ import annotations
 
 import math
-import time
 from typing import TYPE_CHECKING, Final
 
-from handlers.cancellation.steps import sales
-from handlers.common import aws, environment
+from handlers.common import aws, environment, host
 from handlers.common.redaction import make_logger
 from handlers.common.settings import required, time_scale
-from handlers.common.table import Table
 from handlers.customer_wait.hints import HINT, deliver_hint
-from handlers.customer_wait.rows import Waits
 from handlers.deciding.calls import clear_calls
 from handlers.deciding.cancellations import SaleDelivery
-from handlers.deciding.decisions import Decisions
 from handlers.deciding.run import STEADY_SECONDS, Run
-from handlers.saga import wiring
 from handlers.saga.error_mapping import as_cesta_error
+from handlers.wiring import cases, payments, repositories
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -42,27 +37,34 @@ _SHORTEST_PAUSE_SECONDS: Final = 0.3
 def handler(event: Mapping[str, object], context: LambdaContext) -> None:
     """The Lambda entry point. The event may name a new decision; what was decided is only ever read from the table."""
     if HINT in event:
-        waits = Waits(aws.dynamodb(), required(environment.ORDERS_TABLE), now=time.time)
-        deliver_hint(str(event[HINT]), waits=waits, executions=wiring.executions(), now=time.time, sleep=time.sleep)
+        waits, executions = repositories.waits(), repositories.executions()
+        deliver_hint(str(event[HINT]), waits=waits, executions=executions, now=host.now, sleep=host.sleep)
         return
-    ends_at = math.ceil(time.time() + context.get_remaining_time_in_millis() / 1000)
-    orders = Table(aws.dynamodb(), required(environment.ORDERS_TABLE), "pedidoId")
+    ends_at = math.ceil(host.now() + context.get_remaining_time_in_millis() / 1000)
+    orders = repositories.orders_table()
     run = Run(
-        decisions=Decisions(aws.dynamodb(), required(environment.DECISIONS_TABLE)),
-        delivery=SaleDelivery(orders, wiring.executions(), wiring.reservations(), wiring.stock(), time.time, sales()),
-        ledger=wiring.ledger(),
-        gateways=wiring.gateways(),
-        now=time.time,
+        decisions=cases.decisions(),
+        delivery=SaleDelivery(
+            orders,
+            repositories.executions(),
+            repositories.reservations(),
+            repositories.stock(),
+            host.now,
+            repositories.sales(),
+        ),
+        ledger=repositories.ledger(),
+        gateways=payments.gateways(),
+        now=host.now,
         ends_at=ends_at,
         steady_seconds=STEADY_SECONDS * time_scale(),
         log_failure=_log_failure,
     )
     new = [str(event["decisaoId"])] if "decisaoId" in event else []
     while run.step(new):
-        if time.time() > ends_at - SPARE_SECONDS:
+        if host.now() > ends_at - SPARE_SECONDS:
             return
-        time.sleep(max(_PAUSE_SECONDS * time_scale(), _SHORTEST_PAUSE_SECONDS))
-    clear_calls(aws.sqs(), required(environment.HUMAN_QUEUE_URL), orders, now=time.time, until=ends_at - 5)
+        host.sleep(max(_PAUSE_SECONDS * time_scale(), _SHORTEST_PAUSE_SECONDS))
+    clear_calls(aws.sqs(), required(environment.HUMAN_QUEUE_URL), orders, now=host.now, until=ends_at - 5)
 
 
 def _log_failure(about: str, error: Exception) -> None:

@@ -8,8 +8,9 @@ from typing import TYPE_CHECKING, Any
 from handlers.common import aws, environment
 from handlers.common.redaction import make_logger
 from handlers.common.settings import required
-from handlers.common.table import Table, text
+from handlers.common.table import text
 from handlers.events.relay import Relay
+from handlers.wiring import repositories
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -26,8 +27,7 @@ def handler(event: Mapping[str, Any], _context: LambdaContext) -> dict[str, obje
 
     An error brings the whole batch back. That is cheap: the cursors skip what was sent.
     """
-    orders = Table(aws.dynamodb(), required(environment.ORDERS_TABLE), "pedidoId")
-    relay = Relay(orders, aws.events(), required(environment.EVENT_BUS))
+    relay = Relay(repositories.orders_table(), aws.events(), required(environment.EVENT_BUS))
     if "Records" not in event:
         return relay.publish(event["orders"], again=event["again"])._asdict()
     relayed = relay.publish([text(record["dynamodb"]["Keys"], "pedidoId") for record in event["Records"]])

@@ -8,22 +8,18 @@ hears the gateway's events, where the stack has them.
 from __future__ import annotations
 
 import re
-import time
 from dataclasses import asdict
 from typing import TYPE_CHECKING, Any, Final, TypeAlias, cast
 
-from handlers.cancellation.steps import sales
-from handlers.common import aws, environment
+from handlers.common import aws, environment, host
 from handlers.common.clock import iso
 from handlers.common.metrics import Metric, count_waiting, emit
 from handlers.common.redaction import make_logger
 from handlers.common.settings import required, time_scale
-from handlers.common.table import Table
 from handlers.order.errors import ErroInesperado
 from handlers.order.waiting import GatewayList
 from handlers.outage.best_effort import best_effort
 from handlers.outage.limits import charge_wait_seconds
-from handlers.outage.marks import Marks
 from handlers.reconciliation.audit import (
     AUDIT_SOURCE,
     SETTLING_SECONDS,
@@ -36,12 +32,11 @@ from handlers.reconciliation.closed import ClosedOrderCheck
 from handlers.reconciliation.daily_audit import DailyAudit
 from handlers.reconciliation.decisions import GATEWAY_SOURCE, SCHEDULE_SOURCE, ReconcilerTiming
 from handlers.reconciliation.round import OrderOutcome, OrderReconciler
-from handlers.reconciliation.rows import ReconcilerRows
 from handlers.reconciliation.sales import SaleReconciler
-from handlers.saga import wiring
 from handlers.saga.error_mapping import as_cesta_error
 from handlers.saga.event import UNKNOWN_ORDER
 from handlers.saga.executions import order_of_execution
+from handlers.wiring import cases, payments, repositories
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -108,8 +103,8 @@ def _count_waiting() -> int:
     waiting = 0
     if charge_wait_seconds():
         with best_effort(logger, "count the orders that wait"):
-            marks = Marks(aws.dynamodb(), required(environment.ORDERS_TABLE))
-            accepted_by = time.time() - ReconcilerTiming().start_wait * time_scale()
+            marks = repositories.marks()
+            accepted_by = host.now() - ReconcilerTiming().start_wait * time_scale()
             waiting = sum(marks.count(mark, accepted_by=accepted_by) for mark in GatewayList)
             count_waiting(waiting)
     return waiting
@@ -118,7 +113,7 @@ def _count_waiting() -> int:
 def _run_audit(event: Mapping[str, Any], context: LambdaContext) -> Answer:
     """Compare the books of so many hours. Each difference calls a person, unless somebody only asks."""
     hours = float(event.get("horas", AUDIT_HOURS))
-    position = Position.of_last(hours, now=time.time(), settling=SETTLING_SECONDS * time_scale())
+    position = Position.of_last(hours, now=host.now(), settling=SETTLING_SECONDS * time_scale())
     found: list[Difference] = []
     try:
         if event.get("avisar", True):
@@ -136,9 +131,12 @@ def _run_audit(event: Mapping[str, Any], context: LambdaContext) -> Answer:
 
 
 def _audit(context: LambdaContext) -> Audit:
-    orders = Table(aws.dynamodb(), required(environment.ORDERS_TABLE), "pedidoId")
+    orders = repositories.orders_table()
     return Audit(
-        orders, wiring.gateways(), lambda: context.get_remaining_time_in_millis() / 1000, _reconciler().hear_of_payment
+        orders,
+        payments.gateways(),
+        lambda: context.get_remaining_time_in_millis() / 1000,
+        _reconciler().hear_of_payment,
     )
 
 
@@ -147,10 +145,8 @@ def _daily_audit(context: LambdaContext, found: list[Difference]) -> DailyAudit:
         aws.sqs().send_message(QueueUrl=required(environment.HUMAN_QUEUE_URL), MessageBody=difference.message())
         found.append(difference)
 
-    table = Table(aws.dynamodb(), required(environment.AUDIT_TABLE), "conferencia")
-    return DailyAudit(
-        _audit(context), table, report, time.time, lambda at: logger.info("books compared", until=iso(at))
-    )
+    table = cases.audit_table()
+    return DailyAudit(_audit(context), table, report, host.now, lambda at: logger.info("books compared", until=iso(at)))
 
 
 def _resume_audit(context: LambdaContext) -> None:
@@ -165,7 +161,7 @@ def _hear_of_payment(payment_id: str) -> Answer:
     """An event only says "look now": what happened is read at the gateway, not in the event."""
     if not re.fullmatch(r"[\w-]{1,255}", payment_id, re.ASCII):
         raise ErroInesperado(UNKNOWN_ORDER, "the gateway's event names no payment")
-    order_id = wiring.gateways().order_of(payment_id)
+    order_id = payments.gateways().order_of(payment_id)
     if order_id is not None:
         _reconciler().hear_of_payment(order_id)
     logger.info("the gateway told of a payment", correlation_id=order_id)
@@ -207,17 +203,20 @@ def _reconciler(waiting: int = 0) -> OrderReconciler:
     timing = ReconcilerTiming().scaled(time_scale())
     created, human = required(environment.CREATED_QUEUE_URL), required(environment.HUMAN_QUEUE_URL)
     return SaleReconciler(
-        sales=sales(),
-        rows=ReconcilerRows(aws.dynamodb(), required(environment.ORDERS_TABLE), now=time.time),
-        executions=wiring.executions(),
-        orders=wiring.orders(),
-        reservations=wiring.reservations(),
+        sales=repositories.sales(),
+        rows=cases.reconciler_rows(),
+        executions=repositories.executions(),
+        orders=repositories.orders(),
+        reservations=repositories.reservations(),
         closed_check=ClosedOrderCheck(
-            ledger=wiring.ledger(), reservations=wiring.reservations(), gateways=wiring.gateways(), timing=timing
+            ledger=repositories.ledger(),
+            reservations=repositories.reservations(),
+            gateways=payments.gateways(),
+            timing=timing,
         ),
         send_order=lambda body: aws.sqs().send_message(QueueUrl=created, MessageBody=body),
         call_person=lambda body: aws.sqs().send_message(QueueUrl=human, MessageBody=body),
-        now=time.time,
+        now=host.now,
         timing=timing,
         record=_log,
         waiting=waiting,

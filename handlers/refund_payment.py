@@ -5,9 +5,9 @@ The claim and the write of ConfirmarPedido exclude each other, so the money of a
 
 from __future__ import annotations
 
-import time
 from typing import TYPE_CHECKING, TypedDict
 
+from handlers.common import host
 from handlers.common.metrics import Metric, emit
 from handlers.common.settings import time_scale
 from handlers.order.claim import claim
@@ -15,11 +15,10 @@ from handlers.order.errors import ErroInesperado
 from handlers.order.first_release import OLD_GATEWAY, require_nothing_owed
 from handlers.order.gateway import DOUBT_WINDOW_SECONDS
 from handlers.order.status import StepName
-from handlers.outage.payments import payment_may_wait
-from handlers.outage.steps import waiting_out_outages
+from handlers.outage.payments import waiting_out_outages
 from handlers.payments.refunds import MoneyState, undo_payment
-from handlers.saga import wiring
 from handlers.saga.runtime import step
+from handlers.wiring import payments, repositories
 
 if TYPE_CHECKING:
     from handlers.common.clock import Clock
@@ -63,13 +62,13 @@ def undo(
 @step(StepName.REFUND_PAYMENT)
 def handler(event: StepEvent) -> UndoResult:
     """The Lambda entry point."""
-    with waiting_out_outages(event, payment_may_wait):
+    with waiting_out_outages(event, payments.outages()):
         result = undo(
             event.order_id,
-            orders=wiring.orders(),
-            ledger=wiring.ledger(),
-            gateways=wiring.gateways(),
-            now=time.time,
+            orders=repositories.orders(),
+            ledger=repositories.ledger(),
+            gateways=payments.gateways(),
+            now=host.now,
             window_seconds=DOUBT_WINDOW_SECONDS * time_scale(),
         )
     if result["situacao"] == MoneyState.IN_DOUBT:

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import time
 from typing import TYPE_CHECKING, TypedDict
 
+from handlers.common import host
 from handlers.common.metrics import Metric, emit
 from handlers.order.status import StepName
-from handlers.saga import wiring
 from handlers.saga.runtime import step
+from handlers.wiring import repositories
 
 if TYPE_CHECKING:
     from handlers.saga.event import StepEvent
@@ -24,7 +24,7 @@ class StockRelease(TypedDict):
 @step(StepName.RELEASE_STOCK)
 def handler(event: StepEvent) -> StockRelease:
     """The Lambda entry point."""
-    released = wiring.stock().release(event.order_id)
+    released = repositories.stock().release(event.order_id)
     if released.units and event.created_at is not None:
-        emit(Metric.STOCK_HELD_SECONDS, max(0, time.time() - event.created_at))
+        emit(Metric.STOCK_HELD_SECONDS, max(0, host.now() - event.created_at))
     return {"liberada": released.units, "semProduto": list(released.without_product)}

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import time
 from typing import TYPE_CHECKING, TypedDict
 
+from handlers.common import host
 from handlers.order.status import StepName
-from handlers.saga import wiring
 from handlers.saga.runtime import step
+from handlers.wiring import repositories
 
 if TYPE_CHECKING:
     from handlers.saga.event import StepEvent
@@ -23,6 +23,6 @@ class ReservedUnits(TypedDict):
 def handler(event: StepEvent) -> ReservedUnits:
     """The Lambda entry point."""
     # Without a date, the prices of today count.
-    ordered_at = event.created_at if event.created_at is not None else time.time()
-    wiring.stock().reserve(event.order_id, event.lines, ordered_at=ordered_at)
+    ordered_at = event.created_at if event.created_at is not None else host.now()
+    repositories.stock().reserve(event.order_id, event.lines, ordered_at=ordered_at)
     return {"unidades": sum(line.quantity for line in event.lines)}

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, TypedDict
 
 from handlers.cancellation.steps import is_due, sale_of
+from handlers.common import host
 from handlers.common.settings import time_scale
 from handlers.order.errors import (
     ErroInesperado,
@@ -14,11 +15,10 @@ from handlers.order.first_release import OLD_GATEWAY
 from handlers.order.gateway import DOUBT_WINDOW_SECONDS
 from handlers.order.ledger import LedgerCharge, OrderPayment
 from handlers.order.status import StepName
-from handlers.outage.payments import payment_may_wait
-from handlers.outage.steps import waiting_out_outages
+from handlers.outage.payments import waiting_out_outages
 from handlers.payments.refunds import MoneyState, undo_payment
-from handlers.saga import wiring
 from handlers.saga.runtime import step
+from handlers.wiring import payments, repositories
 
 if TYPE_CHECKING:
     from handlers.order.sale import Sale
@@ -34,19 +34,19 @@ class Repaid(TypedDict):
 @step(StepName.RETURN_PAYMENT)
 def handler(event: StepEvent) -> Repaid:
     """The Lambda entry point."""
-    sale, state = sale_of(event), MoneyState.NOTHING
+    sale, state = sale_of(event, repositories.sales()), MoneyState.NOTHING
     charge = sale.charge
     if not is_due(sale, event) or charge is None or sale.by_hand("estornoManual"):
         return {"situacao": state.value}
     if charge.gateway != OLD_GATEWAY and not 0 < charge.taken_cents <= sale.keep_cents:
-        with waiting_out_outages(event, payment_may_wait):
+        with waiting_out_outages(event, payments.outages()):
             if not charge.taken_cents:
                 # Only void it. If it turns out to be captured, that changes what the shop may keep.
                 state = _at_the_gateway(event, sale, charge, keep_cents=charge.amount_cents)
-                sale = sale_of(event)
+                sale = sale_of(event, repositories.sales())
             if sale.charge is not None and sale.charge.taken_cents:
                 state = _at_the_gateway(event, sale, sale.charge, keep_cents=max(sale.keep_cents, 0))
-    if owed := sale_of(event).owed_cents:
+    if owed := sale_of(event, repositories.sales()).owed_cents:
         raise EstornoManualError(
             event.order_id, f"the gateway cannot refund {owed} centavos: pay them back by hand, then close the case"
         )
@@ -58,14 +58,14 @@ def _at_the_gateway(event: StepEvent, sale: Sale, charge: LedgerCharge, *, keep_
         return undo_payment(
             sale.order_id,
             OrderPayment(sale.status, charge, sale.refunds),
-            ledger=wiring.ledger(),
-            gateway=wiring.gateways().by_name(sale.order_id, charge.gateway),
-            now=wiring.now,
+            ledger=repositories.ledger(),
+            gateway=payments.gateways().by_name(sale.order_id, charge.gateway),
+            now=host.now,
             window_seconds=DOUBT_WINDOW_SECONDS * time_scale(),
             keep_cents=keep_cents,
         )
     except ErroInesperado:
-        if not (sale_of(event).charge or charge).disputed_cents:
+        if not (sale_of(event, repositories.sales()).charge or charge).disputed_cents:
             raise
     raise EstornoManualError(
         sale.order_id, "the charge is disputed, and a refund would pay twice: answer the dispute, then close the case"

@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING, TypedDict
 
 from handlers.cancellation.steps import is_due, sale_of
 from handlers.order.status import StepName
-from handlers.saga import wiring
 from handlers.saga.runtime import step
+from handlers.wiring import repositories
 
 if TYPE_CHECKING:
     from handlers.saga.event import StepEvent
@@ -23,9 +23,9 @@ class Returned(TypedDict):
 @step(StepName.RETURN_STOCK)
 def handler(event: StepEvent) -> Returned:
     """The Lambda entry point."""
-    sale = sale_of(event)
+    sale = sale_of(event, repositories.sales())
     last = sale.cancellations[-1]
     if not is_due(sale, event) or not last.restock or sale.by_hand("estoqueManual"):
         return {"unidades": 0, "semProduto": []}
-    back = wiring.stock().restock(event.order_id, last.lines, cancellation_number=last.number)
+    back = repositories.stock().restock(event.order_id, last.lines, cancellation_number=last.number)
     return {"unidades": back.units, "semProduto": [*back.without_product]}

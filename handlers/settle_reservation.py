@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING, TypedDict
 
 from handlers.order.errors import ErroInesperado
 from handlers.order.status import Status, StepName
-from handlers.saga import wiring
 from handlers.saga.runtime import step
+from handlers.wiring import repositories
 
 if TYPE_CHECKING:
     from handlers.order.orders import Orders
@@ -46,4 +46,4 @@ def _not_confirmed(order_id: str, status: Status | None) -> ErroInesperado:
 @step(StepName.SETTLE_RESERVATION)
 def handler(event: StepEvent) -> Settlement:
     """The Lambda entry point."""
-    return settle(event.order_id, orders=wiring.orders(), reservations=wiring.reservations())
+    return settle(event.order_id, orders=repositories.orders(), reservations=repositories.reservations())

@@ -12,7 +12,7 @@ from pulumi.runtime.config import CONFIG
 from handlers.order.orders import LONGEST_WAIT_SECONDS
 from handlers.payments.gateways import kind_of
 from handlers.saga.sagas import CANCELLATION, MACHINES, ORDER
-from handlers.saga.wiring import ADAPTERS
+from handlers.wiring.payments import ADAPTERS
 from infra.components import zips
 from infra.components.access import bound_every_role, this_stack
 from infra.components.alarms import Alarms

@@ -23,7 +23,7 @@ from pydantic_core import PydanticUndefined
 from handlers.customer_wait.limits import DEFAULT_WAIT_SECONDS, LONGEST_WAIT_SECONDS
 from handlers.order.gateway import Method
 from handlers.payments.gateways import kind_of
-from handlers.saga.wiring import ADAPTERS
+from handlers.wiring.payments import ADAPTERS
 from infra import INSTALLED, ROOT
 from infra.aliases import ALIASES, NoSuccessorError, successor
 from infra.names import LOCAL

@@ -8,10 +8,9 @@ from typing import TYPE_CHECKING, Final
 from handlers.common import aws, environment, settings
 from handlers.customer_wait.hints import HINT
 from handlers.customer_wait.limits import MOST_UNPAID
-from handlers.customer_wait.quotas import Quotas
-from handlers.customer_wait.rows import Waits
 from handlers.order.gateway import Method
 from handlers.order.status import Status
+from handlers.wiring import repositories
 
 from .problems import TooManyUnpaidError, UnavailableError
 
@@ -37,7 +36,7 @@ def count_unpaid(order_id: str, owner: str, orders: Orders, now: Clock) -> None:
         status = orders.read_status(other)
         return now() < posted_at + _WRITING_SECONDS if status is None else status is Status.RECEBIDO
 
-    quotas = Quotas(aws.dynamodb(), settings.required(environment.QUOTAS_TABLE), now=now)
+    quotas = repositories.quotas()
     for _ in range(MOST_UNPAID + 1):
         read = quotas.orders_of(owner)
         unpaid = {other: at for other, at in read.items() if other != order_id and is_unpaid(other, at)}
@@ -48,13 +47,12 @@ def count_unpaid(order_id: str, owner: str, orders: Orders, now: Clock) -> None:
     raise UnavailableError("Outros pedidos seus estão chegando agora; envie este de novo, igual.")
 
 
-def pass_on_hint(order: OrderSummary, *, give_up: bool, now: Clock) -> None:
+def pass_on_hint(order: OrderSummary, *, give_up: bool) -> None:
     """Have the order look at its payment. Only the decider may answer a task token."""
     if order.status is not Status.RECEBIDO:
         return
     if give_up:
-        waits = Waits(aws.dynamodb(), settings.required(environment.ORDERS_TABLE), now=now)
-        waits.give_up(order.order_id)
+        repositories.waits().give_up(order.order_id)
     if order.method is not None:
         aws.functions().invoke(
             FunctionName=settings.required(environment.DECIDER_FUNCTION),

@@ -11,9 +11,7 @@ nobody can ask whether an Express run still lives.
 from __future__ import annotations
 
 import json
-import time
 from collections import Counter
-from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from enum import StrEnum
 from typing import TYPE_CHECKING, Final
@@ -21,6 +19,7 @@ from typing import TYPE_CHECKING, Final
 from botocore.exceptions import ClientError
 
 from handlers.cancellation.messages import execution_input as cancellation_input
+from handlers.common import host
 from handlers.common.aws import error_code
 from handlers.common.json_text import json_object
 from handlers.common.metrics import Metric, emit
@@ -92,9 +91,8 @@ class Starter:
 
     def start_batch(self, messages: Sequence[QueueMessage]) -> dict[str, list[dict[str, str]]]:
         """Start every order. The answer tells SQS which messages failed."""
-        began = time.monotonic()
-        with ThreadPoolExecutor(_THREADS) as threads:
-            results = list(threads.map(self._start_or_fail, messages))
+        began = host.monotonic()
+        results: list[tuple[_Result, bool]] = host.current().in_parallel(self._start_or_fail, messages, _THREADS)
         for result, times in Counter(result for result, _ in results).items():
             emit(Metric(result), times)
         self._keep_pace(len(messages), began)
@@ -110,9 +108,9 @@ class Starter:
         Orders can wait in the queue for days at no cost. An execution that waits for a busy gateway holds stock, uses
         up its retries and is undone.
         """
-        left = started * self.seconds_per_start - (time.monotonic() - began)
+        left = started * self.seconds_per_start - (host.monotonic() - began)
         if left > 0:
-            time.sleep(left)
+            host.sleep(left)
 
     def _start_or_fail(self, message: QueueMessage) -> tuple[_Result, bool]:
         """What became of it, and whether the queue may delete it."""
@@ -149,7 +147,7 @@ class Starter:
             raise _RefusedError("it differs from the stored order")
         if stored.status is not Status.RECEBIDO and not self._left_unsettled(stored):
             return _Result.WENT_ON
-        if stored.order.too_old_to_start(time.time()):
+        if stored.order.too_old_to_start(host.now()):
             raise _RefusedError("the order is more than 24 h old")
         if stored.went_express:
             # It may hold stock and money already, so no outage keeps it in the queue.

@@ -4,27 +4,19 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from handlers.cancellation.sales import Sales
-from handlers.common import aws, environment
-from handlers.common.settings import required
 from handlers.order.errors import (
     ErroInesperado,
 )
-from handlers.saga import wiring
 
 if TYPE_CHECKING:
+    from handlers.cancellation.sales import Sales
     from handlers.order.sale import Sale
     from handlers.saga.event import StepEvent
 
 
-def sales() -> Sales:
-    """Those in the table of ORDERS_TABLE."""
-    return Sales(aws.dynamodb(), required(environment.ORDERS_TABLE), now=wiring.now)
-
-
-def sale_of(event: StepEvent) -> Sale:
+def sale_of(event: StepEvent, sales: Sales) -> Sale:
     """The order, which must have accepted the event's cancellation."""
-    sale = sales().read(event.order_id)
+    sale = sales.read(event.order_id)
     if sale is None or not 0 < event.cancellation <= len(sale.cancellations):
         raise ErroInesperado(event.order_id, "it has no such cancellation; find out who started the execution")
     return sale

@@ -21,7 +21,7 @@ from botocore.config import Config
 from botocore.loaders import JSONFileLoader, Loader
 
 from handlers import GC_THRESHOLDS, ON_LAMBDA
-from handlers.common import environment
+from handlers.common import environment, host
 
 if TYPE_CHECKING:
     from botocore.exceptions import ClientError
@@ -47,46 +47,42 @@ for _name in ("boto3", "botocore", "urllib3"):
 _lock: Final = threading.Lock()
 
 
-@cache
 def dynamodb() -> DynamoDBClient:
     """The DynamoDB client."""
-    with _lock:
-        return new_client("dynamodb", config=CONFIG)
+    return _client("dynamodb")
 
 
-@cache
 def events() -> EventBridgeClient:
     """The EventBridge client."""
-    with _lock:
-        return new_client("events", config=CONFIG)
+    return _client("events")
 
 
-@cache
 def sqs() -> SQSClient:
     """The SQS client."""
-    with _lock:
-        return new_client("sqs", config=CONFIG)
+    return _client("sqs")
 
 
-@cache
 def ssm() -> SSMClient:
     """The Systems Manager client, for its Parameter Store."""
-    with _lock:
-        return new_client("ssm", config=CONFIG)
+    return _client("ssm")
 
 
-@cache
 def stepfunctions() -> SFNClient:
     """The Step Functions client."""
-    with _lock:
-        return new_client("stepfunctions", config=CONFIG)
+    return _client("stepfunctions")
 
 
-@cache
 def functions() -> LambdaClient:
     """The Lambda client."""
+    return _client("lambda")
+
+
+@host.once
+def _client(service: str) -> Any:
+    if (make := host.current().new_client) is not None:
+        return make(service)
     with _lock:
-        return new_client("lambda", config=CONFIG)
+        return new_client(service, config=CONFIG)
 
 
 def initialise() -> None:
@@ -104,7 +100,7 @@ def initialise() -> None:
         (environment.GATEWAY_PARAMETERS, ssm),
         (environment.EVENT_BUS, events),
     ):
-        if variable in os.environ:
+        if variable in host.current().environment:
             client()
     # What exists now lives as long as the process: no collection needs to look at it.
     gc.freeze()

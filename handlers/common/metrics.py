@@ -8,13 +8,12 @@ from __future__ import annotations
 
 import json
 import sys
-import time
 from enum import StrEnum
 from typing import TYPE_CHECKING, Final
 
 from aws_lambda_powertools.metrics import MetricUnit
 
-from handlers.common import environment
+from handlers.common import environment, host
 from handlers.common.redaction import mask_tree
 from handlers.common.settings import optional
 
@@ -118,7 +117,7 @@ def _write(metric: Metric, value: float, service: str, texts: Mapping[str, objec
         **{key: mask_tree(text) for key, text in texts.items()},
         **dimensions,
         metric: [value],
-        "_aws": {"Timestamp": int(time.time() * 1000), "CloudWatchMetrics": [directive]},
+        "_aws": {"Timestamp": int(host.now() * 1000), "CloudWatchMetrics": [directive]},
     }
     _print(_to_json(line))
 

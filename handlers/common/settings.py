@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import math
-import os
 
+from handlers.common import host
 from handlers.common.environment import GATEWAY_TIME_SCALE, TIME_SCALE
 
 
 class SettingError(Exception):
-    """An environment variable is missing or unusable. Never leaves a step: `failures` wraps it."""
+    """An environment variable is missing or unusable. Never leaves a step: `error_mapping` wraps it."""
 
     def __init__(self, name: str, expected: str) -> None:
         super().__init__(
@@ -19,7 +19,7 @@ class SettingError(Exception):
 
 def required(name: str) -> str:
     """The text of ``name``. Raises `SettingError` when absent or empty."""
-    value = os.environ.get(name, "")
+    value = host.current().environment.get(name, "")
     if not value:
         raise SettingError(name, "a text")
     return value
@@ -27,7 +27,7 @@ def required(name: str) -> str:
 
 def optional(name: str) -> str | None:
     """The text of ``name``, None when absent or empty."""
-    return os.environ.get(name) or None
+    return host.current().environment.get(name) or None
 
 
 def seconds(name: str, default: float | None = None) -> float:
@@ -55,7 +55,7 @@ def gateway_time_scale() -> float:
 
 def flag(name: str) -> bool:
     """Whether ``name`` is ``true``; absent is ``false``, anything else raises `SettingError`."""
-    value = os.environ.get(name, "false")
+    value = host.current().environment.get(name, "false")
     if value not in ("true", "false"):
         raise SettingError(name, "true or false")
     return value == "true"

@@ -6,13 +6,12 @@ happened, and the next attempt has every chance.
 
 from __future__ import annotations
 
-import random
-import time
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Final, cast
 
 from botocore.exceptions import ClientError
 
+from handlers.common import host
 from handlers.common.table import Refused
 
 if TYPE_CHECKING:
@@ -40,7 +39,7 @@ def attempts() -> Iterator[None]:
     """Turns at a transaction, with a random and ever longer pause between them."""
     yield
     for longest in _LONGEST_PAUSES:
-        time.sleep(random.uniform(0, longest))  # noqa: S311 - only spreads the attempts
+        host.sleep(host.current().random.uniform(0, longest))
         yield
 
 

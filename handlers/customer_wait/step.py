@@ -5,11 +5,9 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, cast
 
-from handlers.common import aws, environment
-from handlers.common.settings import required, seconds, time_scale
+from handlers.common import environment
+from handlers.common.settings import seconds, time_scale
 from handlers.customer_wait import limits
-from handlers.customer_wait.quotas import Quotas
-from handlers.customer_wait.rows import Looks, Waits
 from handlers.order.errors import (
     AguardandoClienteError,
     CobrancaIndefinidaError,
@@ -21,11 +19,12 @@ from handlers.order.errors import (
 from handlers.order.gateway import DOUBT_WINDOW_SECONDS, Method, PaymentState, WaitsForCustomer
 from handlers.outage.best_effort import best_effort
 from handlers.payments.gateways import unchanged
-from handlers.saga import wiring
 from handlers.saga.runtime import logger
 
 if TYPE_CHECKING:
     from handlers.common.clock import Clock
+    from handlers.customer_wait.quotas import Quotas
+    from handlers.customer_wait.rows import Looks, Waits
     from handlers.order.gateway import CustomerAction, Payment, PaymentGateway
     from handlers.order.ledger import LedgerCharge, OrderToCharge, PaymentLedger
     from handlers.outage.breaker import Breaker
@@ -45,6 +44,8 @@ class CustomerWait:
     charge: LedgerCharge
     gateway: PaymentGateway
     ledger: PaymentLedger
+    waits: Waits
+    quotas: Quotas
     now: Clock
     breaker: Breaker | None = None
 
@@ -54,7 +55,7 @@ class CustomerWait:
         if action.expires_at is not None:
             # The answer that made this Pix may have been lost a while ago.
             pay_by = min(pay_by, action.expires_at - limits.TICK_SECONDS)
-        if not _waits().begin(self.order_id, method, action, pay_by):
+        if not self.waits.begin(self.order_id, method, action, pay_by):
             return self._changed()
         return AguardandoClienteError(self.order_id)
 
@@ -71,7 +72,7 @@ class CustomerWait:
         pix = self.order.method is Method.PIX
         if pix and payment.state is PaymentState.REFUSED:
             payment = self._cancel()
-        _waits().end(self.order_id)
+        self.waits.end(self.order_id)
         declined = not pix and (payment.refusal is not None or self.charge.rejection is not None)
         if payment.state is not PaymentState.CANCELLED or declined:
             return payment
@@ -80,18 +81,18 @@ class CustomerWait:
         raise PagamentoExpiradoError(self.order_id)
 
     def _before(self, pay_by: float, *, retried: bool) -> Payment:
-        looks = _waits().read(self.order_id)
+        looks = self.waits.read(self.order_id)
         # The attempt that failed may have used up a hint.
         if looks is not None and not (retried or self._may_look(looks)):
             raise AguardandoClienteError(self.order_id)
-        if looks is None or not _waits().begin_look(self.order_id, looks.hints + looks.hinted):
+        if looks is None or not self.waits.begin_look(self.order_id, looks.hints + looks.hinted):
             raise self._changed()
         try:
             if (payment := self._look(pay_by)) is not None:
                 return payment
         except TransientError as error:
             logger.warning("no look at the payment; the order keeps waiting", detail=str(error))
-            _waits().look_again(self.order_id)
+            self.waits.look_again(self.order_id)
         raise AguardandoClienteError(self.order_id)
 
     def _may_look(self, looks: Looks) -> bool:
@@ -102,7 +103,7 @@ class CustomerWait:
         if not looks.hinted and self.now() < looks.last + gap - limits.TICK_SECONDS / 2 * time_scale():
             return False
         with best_effort(logger, "count the look-ups"):
-            return _quotas().take_look()
+            return self.quotas.take_look()
         return True
 
     def _look(self, pay_by: float) -> Payment | None:
@@ -111,7 +112,7 @@ class CustomerWait:
         if payment is not None and payment.state is PaymentState.PREPARED:
             payment = self._authorise()
             if payment.action is not None:
-                _waits().challenge_again(self.order_id, payment.action, pay_by)
+                self.waits.challenge_again(self.order_id, payment.action, pay_by)
             elif payment.state is PaymentState.PREPARED and payment.rejection is None:
                 raise unchanged(self.order_id, self.charge, payment, self.ledger)
         undecided = payment is None or payment.state in (PaymentState.AWAITING_CUSTOMER, PaymentState.IN_PROGRESS)
@@ -148,11 +149,3 @@ class CustomerWait:
 
     def _changed(self) -> ConflitoTransitorioError:
         return ConflitoTransitorioError(self.order_id, "it changed while it waited for its customer; try again")
-
-
-def _waits() -> Waits:
-    return Waits(aws.dynamodb(), required(environment.ORDERS_TABLE), now=wiring.now)
-
-
-def _quotas() -> Quotas:
-    return Quotas(aws.dynamodb(), required(environment.QUOTAS_TABLE), now=wiring.now)

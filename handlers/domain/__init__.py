@@ -13,7 +13,7 @@ _NOW_IN: Final = {
     "order": "basket cases claim errors first_release gateway ledger listing orders outbox paid sale shipment sku "
     "status waiting",
     "payments": "credentials gateways stripe stripe_answers",
-    "saga": "event executions runtime sagas wiring",
+    "saga": "event executions runtime sagas",
     "stock": "reservations",
 }
 NEW_PATHS: Final = {

@@ -1,4 +1,6 @@
-from handlers.domain import forward
-from handlers.saga.wiring import *  # noqa: F403
+from handlers.common.host import now as now
+from handlers.domain.aliases import add_aliases
+from handlers.wiring.payments import *  # noqa: F403
+from handlers.wiring.repositories import *  # noqa: F403
 
-forward(__name__)
+add_aliases(__name__)

@@ -11,19 +11,20 @@ from handlers.common.settings import required
 from handlers.key_check.report import SOURCE, ChecksKeys
 from handlers.key_check.stripe import StripeKeys
 from handlers.order.errors import ErroInesperado
-from handlers.payments.gateways import kind_of
 from handlers.payments.stripe import Stripe
-from handlers.saga import wiring
 from handlers.saga.error_mapping import as_cesta_error
 from handlers.saga.event import UNKNOWN_ORDER
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
+
     from aws_lambda_powertools.utilities.typing import LambdaContext
 
+    from handlers.order.gateway import PaymentGateway
     from handlers.saga.runtime import Handler, Result
 
 
-def reports_keys(step: Handler) -> Handler:
+def reports_keys(connect: Callable[[str], PaymentGateway], step: Handler) -> Handler:
     """Answer ``{"source": "cesta.doctor", "gateway": NAME}``. Nothing that a customer posts is at an event's top."""
 
     @wraps(step)
@@ -32,7 +33,7 @@ def reports_keys(step: Handler) -> Handler:
         if envelope.get("source") != SOURCE:
             return step(cast("object", event), context)
         try:
-            return _report(str(envelope.get("gateway")))
+            return _report(str(envelope.get("gateway")), connect)
         except Exception as error:
             failure = as_cesta_error(UNKNOWN_ORDER, error)
         # Outside the except block: a library's error may contain the key.
@@ -41,11 +42,11 @@ def reports_keys(step: Handler) -> Handler:
     return handler
 
 
-def _report(name: str) -> Result:
+def _report(name: str, connect: Callable[[str], PaymentGateway]) -> Result:
     if name not in required(environment.GATEWAYS).split(","):
         raise ErroInesperado(UNKNOWN_ORDER, "that gateway is not in cesta:gateways")
     # A new adapter has cached no key, so a key that was just corrected counts at once.
-    gateway = wiring.ADAPTERS[kind_of(name)].connect(name)
+    gateway = connect(name)
     checker = StripeKeys(gateway) if type(gateway) is Stripe else gateway
     if not isinstance(checker, ChecksKeys):
         return {"keys": [], "test_cards": []}

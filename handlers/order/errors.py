@@ -34,7 +34,7 @@ import json
 from typing import TYPE_CHECKING, Any, Final
 
 from handlers.common.clock import iso
-from handlers.order.gateway import AMOUNT_TOO_LARGE, AMOUNT_TOO_SMALL, Refusal
+from handlers.order.gateway import AMOUNT_TOO_LARGE, AMOUNT_TOO_SMALL, Refusal, status_in
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
@@ -163,10 +163,11 @@ class TransientError(CestaError):
 class GatewayIndisponivelError(TransientError):
     """The payment gateway did not answer, or answered 5xx: the outcome is unknown."""
 
-    def __init__(self, order_id: str, *, operation: str, detail: str) -> None:
+    def __init__(self, order_id: str, *, operation: str, detail: str, http_status: int | None = None) -> None:
         super().__init__(order_id, f"payment gateway unavailable for {operation}: {detail}")
         self.operation = operation
         self.detail = detail
+        self.http_status = http_status or status_in(detail)
 
 
 class GatewayForaDoArError(TransientError):

@@ -10,6 +10,7 @@ Every operation answers with the payment as it is now. An error means that the g
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import TYPE_CHECKING, Final, Protocol, runtime_checkable
@@ -117,6 +118,18 @@ class Payment:
     problem: str = ""  # why the request just made did not change it
     rejection: Rejection | None = None  # set if that request was at fault: repeating it will not help
     action: CustomerAction | None = None  # of one that is AWAITING_CUSTOMER; without it, nothing waits
+    http_status: int | None = None  # of the answer that `problem` tells of; it tells an outage from our own mistake
+
+    @property
+    def failed_with(self) -> int:
+        """The HTTP status of the request that did not change it; 0 if there is none."""
+        return self.http_status or status_in(self.problem)
+
+
+def status_in(problem: str) -> int:
+    """Adapters written for 1.0.0 can give a status only in their text, as in "HTTP 503". 0 if the text has none."""
+    found = re.match(r"HTTP (\d{1,3})", problem) or re.search(r"HTTP (5\d{0,2})", problem)
+    return int(found[1].ljust(3, "0")) if found else 0
 
 
 @dataclass(frozen=True)

@@ -5,24 +5,21 @@ from __future__ import annotations
 import math
 import threading
 from dataclasses import dataclass, field
-from functools import cache
 from typing import TYPE_CHECKING, Final
 
-from handlers.common import aws, environment
 from handlers.common.clock import from_iso
-from handlers.common.settings import required, time_scale
 from handlers.order.basket import is_test_order
 from handlers.order.waiting import GatewayList
 from handlers.outage.best_effort import best_effort
-from handlers.outage.circuits import Circuits
 from handlers.outage.limits import MOST_WAITING, charge_wait_seconds
-from handlers.outage.marks import Marks
 
 if TYPE_CHECKING:
     from aws_lambda_powertools import Logger
 
     from handlers.common.clock import Clock
     from handlers.order.orders import Order
+    from handlers.outage.circuits import Circuits
+    from handlers.outage.marks import Marks
 
 _COUNT_SECONDS: Final = 5
 
@@ -67,17 +64,3 @@ class Admission:
                 self._probe_due = self.circuits.take_queue_turn(self.first_gateway)
         # Afterwards: a count that timed out must not be repeated for each message of the batch.
         self._counted_at = self.now()
-
-
-@cache
-def admission(now: Clock, logger: Logger) -> Admission | None:
-    """That of this process; None where orders do not wait."""
-    if not charge_wait_seconds():
-        return None
-    return Admission(
-        Marks(aws.dynamodb(), required(environment.ORDERS_TABLE)),
-        Circuits(aws.dynamodb(), required(environment.BREAKER_TABLE), now=now, time_scale=time_scale()),
-        required(environment.GATEWAYS).split(",")[0],
-        now,
-        logger,
-    )

@@ -8,14 +8,12 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final
 
-from handlers.common import aws, environment
-from handlers.common.settings import required, time_scale
+from handlers.common.settings import time_scale
 from handlers.order.errors import GatewayForaDoArError
 from handlers.order.gateway import PaymentState
 from handlers.outage.best_effort import best_effort
 from handlers.outage.circuits import FORGET_SECONDS, TURN_SECONDS, Circuit, Circuits, Turn
-from handlers.outage.steps import charge_may_wait, takes_part
-from handlers.saga import wiring
+from handlers.outage.steps import charge_may_wait
 from handlers.saga.runtime import logger
 
 if TYPE_CHECKING:
@@ -64,9 +62,7 @@ class Breaker:
         with best_effort(logger, "write the circuit breaker"):
             if payment is None or _failed(payment):
                 self._count_failure(charge, certain=self._repeated)
-            elif (
-                payment.rejection is not None and payment.state is PaymentState.REFUSED and "HTTP 5" in payment.problem
-            ):
+            elif payment.rejection is not None and payment.state is PaymentState.REFUSED and payment.failed_with >= 500:
                 # The gateway ended the attempt without a bank, so this order gets no second one.
                 self._count_failure(charge, certain=True)
             elif payment.state in _BANK_ANSWERED and payment.rejection is None and self._circuit.failed:
@@ -91,16 +87,8 @@ class Breaker:
         return self.now() - charge.last_attempt >= rest * time_scale()
 
 
-def breaker_for(event: StepEvent) -> Breaker | None:
-    """The stack's breaker; None for an order that never waits."""
-    if not takes_part(event):
-        return None
-    table = required(environment.BREAKER_TABLE)
-    return Breaker(event, Circuits(aws.dynamodb(), table, now=wiring.now, time_scale=time_scale()), wiring.now)
-
-
 def _failed(payment: Payment) -> bool:
     """The card was not tried, and neither a rate limit nor a mistake in our request is the reason."""
     # 408 is a timeout, and 424 a failure of something that the gateway depends on.
-    ours = payment.problem.startswith("HTTP 4") and not payment.problem.startswith(("HTTP 408", "HTTP 424"))
+    ours = 400 <= payment.failed_with < 500 and payment.failed_with not in (408, 424)
     return payment.state is PaymentState.PREPARED and not ours

@@ -9,7 +9,7 @@ from handlers.common.settings import optional, seconds, time_scale
 
 MOST_WAITING: Final = 500
 """Orders that wait inside their executions. They call the gateway 3.3 times a second, and Stripe takes 25."""
-PAYMENT_WAIT_SECONDS: Final = 24 * 3600
+OUTAGE_WAIT_SECONDS: Final = 24 * 3600
 """How long a capture, void or refund waits before it becomes a case. An authorisation lasts for days."""
 MOST_ATTEMPTS: Final = 690
 """A step stops waiting just before its retrier would, so that no order ends with the error that means "wait"."""

@@ -6,25 +6,26 @@ Trouble with one payment, and any trouble after the deadline, keeps its own erro
 from __future__ import annotations
 
 from contextlib import contextmanager
+from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
 from botocore.exceptions import ClientError
 
-from handlers.common import aws, environment
+from handlers.common import host
 from handlers.common.metrics import count_waiting
-from handlers.common.settings import required
 from handlers.order.basket import is_test_order
 from handlers.order.errors import GatewayForaDoArError, GatewayIndisponivelError
 from handlers.outage.best_effort import best_effort
 from handlers.outage.limits import MOST_ATTEMPTS, charge_wait_seconds
-from handlers.outage.marks import Marks
 from handlers.payments.credentials import LOOK_UP
-from handlers.saga import wiring
 from handlers.saga.runtime import logger
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator
 
+    from handlers.order.ledger import PaymentLedger
+    from handlers.outage.marks import Marks
+    from handlers.payments.gateways import Gateways
     from handlers.saga.event import StepEvent
 
 _QUIET_ATTEMPTS: Final = 5
@@ -41,52 +42,53 @@ def charge_may_wait(event: StepEvent) -> bool:
     return within(event, event.created_at, charge_wait_seconds())
 
 
-@contextmanager
-def waiting_out_outages(
-    event: StepEvent, may_wait: Callable[[StepEvent], bool], *, known_down: Callable[[], bool] = lambda: False
-) -> Generator[None]:
-    """Around a step's calls to the gateway."""
-    try:
-        yield
-    except GatewayForaDoArError:
-        _mark(event)
-        raise
-    except GatewayIndisponivelError as error:
-        if not (takes_part(event) and may_wait(event) and (known_down() or _is_down(event.order_id, error))):
-            raise
-        _mark(event)
-        raise GatewayForaDoArError(event.order_id, f"{error.operation}: {error.detail}") from None
-
-
 def within(event: StepEvent, since: float | None, seconds: float) -> bool:
     """Whether both time and retries are left."""
-    return since is not None and wiring.now() < since + seconds and event.attempt < MOST_ATTEMPTS
+    return since is not None and host.now() < since + seconds and event.attempt < MOST_ATTEMPTS
 
 
-def _is_down(order_id: str, error: GatewayIndisponivelError) -> bool:
-    """Whether the gateway refuses our credential, or does not even make or show the payment."""
-    if error.operation == LOOK_UP or error.detail.startswith(("HTTP 401", "HTTP 403")):
-        return True
-    entry = wiring.ledger().read(order_id)
-    if entry is None or entry.charge is None:
-        return True
-    gateway = wiring.gateways().by_name(order_id, entry.charge.gateway)
-    try:
-        gateway.look_up(entry.charge.ref(order_id))
-    except GatewayIndisponivelError:
-        return True
-    except ClientError:
-        logger.warning("could not read the credential for look-ups, so the order does not wait; run cesta doctor")
-    return False
+@dataclass(frozen=True)
+class Outages:
+    """Tells an outage from trouble with one payment."""
 
+    marks: Marks
+    ledger: PaymentLedger
+    gateways: Gateways
 
-def _mark(event: StepEvent) -> None:
-    with best_effort(logger, "mark the order as waiting"):
-        marks().mark_running(event.order_id)
-    if event.attempt >= _QUIET_ATTEMPTS:
-        count_waiting(1)
+    @contextmanager
+    def waiting_out(
+        self, event: StepEvent, may_wait: Callable[[StepEvent], bool], *, known_down: Callable[[], bool] = lambda: False
+    ) -> Generator[None]:
+        """Around a step's calls to the gateway."""
+        try:
+            yield
+        except GatewayForaDoArError:
+            self._mark(event)
+            raise
+        except GatewayIndisponivelError as error:
+            if not (takes_part(event) and may_wait(event) and (known_down() or self._is_down(event.order_id, error))):
+                raise
+            self._mark(event)
+            raise GatewayForaDoArError(event.order_id, f"{error.operation}: {error.detail}") from None
 
+    def _is_down(self, order_id: str, error: GatewayIndisponivelError) -> bool:
+        """Whether the gateway refuses our credential, or does not even make or show the payment."""
+        if error.operation == LOOK_UP or error.http_status in (401, 403):
+            return True
+        entry = self.ledger.read(order_id)
+        if entry is None or entry.charge is None:
+            return True
+        gateway = self.gateways.by_name(order_id, entry.charge.gateway)
+        try:
+            gateway.look_up(entry.charge.ref(order_id))
+        except GatewayIndisponivelError:
+            return True
+        except ClientError:
+            logger.warning("could not read the credential for look-ups, so the order does not wait; run cesta doctor")
+        return False
 
-def marks() -> Marks:
-    """Those in the table of ORDERS_TABLE."""
-    return Marks(aws.dynamodb(), required(environment.ORDERS_TABLE))
+    def _mark(self, event: StepEvent) -> None:
+        with best_effort(logger, "mark the order as waiting"):
+            self.marks.mark_running(event.order_id)
+        if event.attempt >= _QUIET_ATTEMPTS:
+            count_waiting(1)

@@ -7,8 +7,9 @@ in memory only, and read again after some minutes or when the gateway refuses on
 from __future__ import annotations
 
 import re
-import time
 from typing import TYPE_CHECKING, Final
+
+from handlers.common import host
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -37,7 +38,7 @@ class InvalidCredentialError(Exception):
 class GatewayCredentials:
     """Credentials in SecureString parameters, each named by its operation."""
 
-    def __init__(self, client: Callable[[], SSMClient], path: str, *, now: Clock = time.monotonic) -> None:
+    def __init__(self, client: Callable[[], SSMClient], path: str, *, now: Clock = host.monotonic) -> None:
         self._client = client
         self._path = path
         self._now = now

@@ -56,5 +56,8 @@ def unchanged(order_id: str, charge: LedgerCharge, payment: Payment, ledger: Pay
             order_id, f"the gateway rejected our request ({payment.rejection}); see the gateway's log"
         )
     return GatewayIndisponivelError(
-        order_id, operation="pagamento", detail=payment.problem or f"the payment is still {payment.state}"
+        order_id,
+        operation="pagamento",
+        detail=payment.problem or f"the payment is still {payment.state}",
+        http_status=payment.http_status,
     )

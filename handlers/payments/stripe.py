@@ -172,7 +172,7 @@ class Stripe:
             return answer.refusal
         if answer.rejection is not None:
             raise rejected(order_id, _with_limit(answer.rejection, amount_cents))
-        raise GatewayIndisponivelError(order_id, operation=CHARGE, detail=answer.problem)
+        raise GatewayIndisponivelError(order_id, operation=CHARGE, detail=answer.problem, http_status=answer.status)
 
     def charge(self, ref: PaymentRef, *, card_token: str) -> Payment:
         """Confirm the PaymentIntent. The card is in it: a late duplicate cannot try another one."""
@@ -214,7 +214,7 @@ class Stripe:
             return Refund(number, amount_cents, RefundState.FALHOU, answer.problem)
         if answer.repeated:
             return Refund(number, amount_cents, RefundState.INICIADO, answer.problem)
-        raise GatewayIndisponivelError(ref.order_id, operation=REFUND, detail=answer.problem)
+        raise GatewayIndisponivelError(ref.order_id, operation=REFUND, detail=answer.problem, http_status=answer.status)
 
     def refunds(self, ref: PaymentRef) -> tuple[Refund, ...]:
         """Every refund of the PaymentIntent, those made in Stripe's dashboard too."""
@@ -273,11 +273,11 @@ class Stripe:
         )
         if answer.status == 200 and not answer.repeated:
             return checked_payment(ref, answer.body)
-        problem = "" if answer.status == 200 else answer.problem
+        problem, status = ("", None) if answer.status == 200 else (answer.problem, answer.status)
         payment = self._look_up(ref, operation)
         # Why an authorisation failed says nothing about a later void.
         earlier = payment.rejection if verb == "confirm" else None
-        return replace(payment, problem=problem, rejection=answer.rejection or earlier)
+        return replace(payment, problem=problem, http_status=status, rejection=answer.rejection or earlier)
 
     def _look_up(self, ref: PaymentRef, operation: str) -> Payment:
         return checked_payment(ref, self._read(ref.order_id, operation, ref.payment_id))
@@ -362,21 +362,22 @@ class Stripe:
                 response.headers.get("Request-Id", ""),
             )
         except (HTTPError, OSError) as error:
-            problem = f"no answer ({type(error).__name__})"
+            problem, status = f"no answer ({type(error).__name__})", None
         else:
             if answer.status != 200:
                 _log_failure(operation, answer)
             if answer.status not in (401, 403):
                 count_gateway_call(answered=answer.status < 500)
                 return answer
-            problem = f"HTTP {answer.status}: it refused the credential for {operation}, check the parameter"
+            status = answer.status
+            problem = f"HTTP {status}: it refused the credential for {operation}, check the parameter"
             if answer.details.request_id:
                 problem += f" ({answer.details})"
             # It may have changed since it was read: the next attempt reads it again.
             self.credentials.forget(operation)
         count_gateway_call(answered=False)
         # Raised outside the except block, so that no other error comes along as its context.
-        raise GatewayIndisponivelError(order_id, operation=operation, detail=problem)
+        raise GatewayIndisponivelError(order_id, operation=operation, detail=problem, http_status=status)
 
 
 def _with_limit(rejection: Rejection, amount_cents: int) -> Rejection:

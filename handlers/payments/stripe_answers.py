@@ -240,4 +240,4 @@ def unreadable(order_id: str, answer: Answer) -> Exception:
         )
     if answer.rejection is not None:
         return ErroInesperado(order_id, f"the gateway rejected our request ({answer.rejection}); see the gateway's log")
-    return GatewayIndisponivelError(order_id, operation=LOOK_UP, detail=answer.problem)
+    return GatewayIndisponivelError(order_id, operation=LOOK_UP, detail=answer.problem, http_status=answer.status)

@@ -10,7 +10,7 @@ from handlers.order import errors
 from handlers.order.cases import CASE_MARKS, CaseList
 from handlers.order.gateway import ANSWER_SECONDS, CHARGE_SECONDS, CONNECT_SECONDS, DOUBT_WINDOW_SECONDS
 from handlers.order.status import AWAIT_PAYMENT, PAYMENT_SECRETS, Status, StepName, allowed_from
-from handlers.outage.limits import PAYMENT_WAIT_SECONDS
+from handlers.outage.limits import OUTAGE_WAIT_SECONDS
 from sagaproof import Answer, Context, Input, JsonText, StatusRecord, Step
 
 _NOW, _EXECUTION = Context("State.EnteredTime"), Context("Execution.Id")
@@ -84,7 +84,7 @@ def stuck(
 
 
 # The steps keep the deadlines themselves, so a changed setting needs no new saga.
-OUTAGE = saga.Outage(errors.GatewayForaDoArError, PAYMENT_WAIT_SECONDS)
+OUTAGE = saga.Outage(errors.GatewayForaDoArError, OUTAGE_WAIT_SECONDS)
 
 _RESERVE = Step(
     StepName.RESERVE_STOCK,

@@ -4,8 +4,8 @@ import json
 
 import pytest
 
+from handlers.domain import wiring
 from handlers.order.gateway import PaymentGateway
-from handlers.saga import wiring
 from infra.cli import main
 from tests.compatibility.declared import python_name
 from tests.compatibility.facts import breaks, grouped

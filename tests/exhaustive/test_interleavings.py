@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
+from handlers.domain import wiring
 from handlers.order.errors import (
     CobrancaIndefinidaError,
     ErroInesperado,
@@ -14,7 +15,6 @@ from handlers.order.errors import (
     TransientError,
 )
 from handlers.order.status import Status
-from handlers.saga import wiring
 from tests.inprocess.functions import FUNCTIONS, body_of, installed
 from tests.inprocess.interleavings import DEAD, every_order, in_one_turn
 from tests.inprocess.process import Moment

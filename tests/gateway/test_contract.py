@@ -14,7 +14,7 @@ from hypothesis import strategies as st
 
 from handlers.order.errors import CestaError
 from handlers.order.gateway import Payment, PaymentRef, PaymentState, RefundState, Refusal
-from handlers.saga.wiring import ADAPTERS as WIRED
+from handlers.wiring.payments import ADAPTERS as WIRED
 from tests.gateway.adapters import ADAPTERS, Counter
 
 if TYPE_CHECKING:

@@ -1,37 +1,28 @@
 """The functions' own entry points, as Lambda calls them, made to live in whatever world there is now.
 
-What a function finds around it is replaced once: boto3's clients, the gateway's connection, the clock, the environment.
-Each invocation is a cold start: credentials and clients are made again.
+They run on a `Host` whose clock, chance and connections are that world's. Each invocation reads its credentials again.
 """
 
 from __future__ import annotations
 
 import json
 import os
-import sys
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 from functools import cache
 from importlib import import_module
+from random import Random
 from typing import TYPE_CHECKING, Any, Final, cast
 from unittest.mock import patch
 
-import handlers.charge_payment
-import handlers.common.transaction
 import handlers.decider
 import handlers.publisher
 import handlers.reconciler
-import handlers.refund_payment
-import handlers.release_stock
-import handlers.reserve_stock
-import infra.ops.cases.case_decisions
-import infra.ops.cases.human_queue
-import infra.ops.inventory.goods
-from handlers.common import aws, environment
+from handlers.common import environment, host
 from handlers.order.status import StepName
-from handlers.outage.admission import admission
 from handlers.reconciliation.decisions import ReconcilerTiming
-from handlers.saga import wiring
+from handlers.saga import runtime
+from handlers.wiring import payments
 from infra.names import PROD
 from infra.order_saga.cancellation import CANCELLATION_SAGA
 from infra.order_saga.definition import ORDER_SAGA
@@ -95,6 +86,7 @@ _ENVIRONMENT: Final = {
     environment.AUDIT_TABLE: AUDIT,
     environment.DECISIONS_TABLE: DECISIONS,
     environment.BREAKER_TABLE: BREAKER,
+    environment.QUOTAS_TABLE: "cesta-cotas",
     environment.CREATED_QUEUE_URL: CREATED,
     environment.HUMAN_QUEUE_URL: HUMAN,
     environment.ORDER_MACHINE_ARN: MACHINE,
@@ -150,28 +142,6 @@ HERE: Final = Installed()
 """Set its world before a function is called."""
 
 
-class _Clock:
-    """In the place of the module `time`."""
-
-    @staticmethod
-    def time() -> float:
-        return HERE.now().now
-
-    monotonic = time
-
-    @staticmethod
-    def sleep(seconds: float) -> None:
-        HERE.now().sleep(seconds)
-
-
-class _Random:
-    """In the place of the module `random`: how long somebody waits before he tries again does not matter."""
-
-    @staticmethod
-    def uniform(low: float, high: float) -> float:
-        return (low + high) / 2
-
-
 class _Client:
     """A boto3 client of the world there is now."""
 
@@ -186,7 +156,8 @@ def body_of(function: Function, event: object) -> Callable[[Process], Any]:
     """A cold start of the function with that event."""
 
     def body(process: Process) -> Any:
-        wiring.connect.cache_clear()
+        for key in [key for key in host.current().kept if key[0] is payments.connect.__wrapped__]:
+            del host.current().kept[key]
         return function.handler(event, _Context(process))
 
     return body
@@ -211,11 +182,11 @@ def switch_lane(*, on: bool) -> None:
         os.environ.update({name: value} if on else {})
 
 
-def reset_limits() -> None:
-    """What a process counts by the clock must not outlive its world: the next one's clock starts earlier."""
-    admission.cache_clear()
-    door = _app_globals()
-    door["quota"] = door["Quota"]()
+def reset_host() -> None:
+    """What a process counts by the clock must not outlive its world, and every world makes the same ids."""
+    host.current().kept.clear()
+    if host.current().new_client is not None:
+        host.current().random = Random(0)  # noqa: S311 - it must repeat
 
 
 def _api(event: Any, context: Any) -> Any:
@@ -278,79 +249,33 @@ FUNCTIONS: Final[Mapping[str, Function]] = {
 """Every function, by its name, the steps' by their state's."""
 
 
-class _Inline:
-    """In the place of ThreadPoolExecutor: one record after the other, so that a run can be repeated."""
-
-    def __init__(self, _workers: int) -> None: ...
-
-    def __enter__(self) -> _Inline:
-        return self
-
-    def __exit__(self, *_: object) -> None: ...
-
-    map = staticmethod(map)
-
-
-def _client(service: str, **_: object) -> _Client:
-    return _Client(service)
-
-
-def _pool(**_: Any) -> Pool:
-    return Pool(HERE.now)
+def _host() -> host.Host:
+    """One record after the other in place of threads, so that a run can be repeated."""
+    return host.Host(
+        now=lambda: HERE.now().now,
+        monotonic=lambda: HERE.now().now,
+        sleep=lambda seconds: HERE.now().sleep(seconds),
+        in_parallel=lambda work, items, _: [work(item) for item in items],
+        new_client=_Client,
+        new_http_pool=lambda: Pool(HERE.now),
+    )
 
 
 @contextmanager
 def installed(*, quiet: bool = True) -> Generator[Installed]:
     """Inside the block the functions live in the world that `Installed.world` names. Quiet ones log nothing."""
-    door = _app_globals()
-    starter = door["Starter"].start_batch.__globals__
-    loggers = [door["logger"], handlers.reconciler.logger, sys.modules["handlers.saga.runtime"].logger]
+    loggers = [_app_globals()["logger"], handlers.reconciler.logger, runtime.logger]
     levels = [logger.log_level for logger in loggers]
     with ExitStack() as stack:
         stack.enter_context(patch.dict(os.environ, _ENVIRONMENT))
-        stack.enter_context(patch("handlers.common.aws.new_client", _client))
+        stack.enter_context(host.running_on(_host()))
         if quiet:
             stack.enter_context(patch("handlers.common.metrics._print", lambda _line: None))
             for logger in loggers:
                 logger.setLevel("CRITICAL")
-        stack.enter_context(patch.object(wiring, "PoolManager", _pool))
-        stack.enter_context(patch.dict(door, time=_Clock))
-        stack.enter_context(patch.dict(starter, time=_Clock, ThreadPoolExecutor=_Inline))
-        for module in (
-            wiring,
-            handlers.charge_payment,
-            handlers.decider,
-            handlers.reconciler,
-            handlers.refund_payment,
-            handlers.release_stock,
-            handlers.reserve_stock,
-            handlers.common.transaction,
-            infra.ops.inventory.goods,
-            infra.ops.cases.human_queue,
-            infra.ops.cases.case_decisions,
-        ):
-            stack.enter_context(patch.object(module, "time", _Clock))
-        stack.enter_context(patch.object(handlers.common.transaction, "random", _Random))
-        _forget()
         try:
             yield HERE
         finally:
             HERE.world = None
-            _forget()
             for logger, level in zip(loggers, levels, strict=True):
                 logger.setLevel(level)
-
-
-def _forget() -> None:
-    """A process keeps what it made for life."""
-    for made in (aws.dynamodb, aws.events, aws.functions, aws.sqs, aws.ssm, aws.stepfunctions):
-        made.cache_clear()
-    for made in (
-        wiring.stock,
-        wiring.reservations,
-        wiring.orders,
-        wiring.ledger,
-        wiring.gateways,
-        wiring.connect,
-    ):
-        made.cache_clear()

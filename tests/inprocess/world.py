@@ -35,7 +35,7 @@ from tests.inprocess.functions import (
     TIMING,
     body_of,
     gateway_event,
-    reset_limits,
+    reset_host,
     switch_lane,
 )
 from tests.inprocess.gateway import new_gateway
@@ -134,7 +134,7 @@ class World:
         stops_in: Iterable[str] = (),
         express: bool = False,
     ) -> None:
-        reset_limits()
+        reset_host()
         switch_lane(on=express)
         self.now: float = START
         self.interleaved = interleaved

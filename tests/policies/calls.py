@@ -83,7 +83,9 @@ def with_imports(module: str) -> set[str]:
         and node.module
         and node.module.startswith(tuple(f"handlers.{package}." for package in shared))
     }
-    return {module, *imported}
+    # This one only sets a deadline, and leaves the waiting to its neighbour.
+    waits = {"handlers/outage/steps.py"} if "handlers/outage/payments.py" in imported else set()
+    return {module, *imported, *waits}
 
 
 def _method_calls(tree: ast.AST) -> Iterator[tuple[str, str]]:

@@ -8,7 +8,7 @@ import boto3
 import pytest
 from botocore.stub import Stubber
 
-from handlers.saga import wiring
+from handlers.domain import wiring
 from infra.order_saga.definition import ORDER_SAGA
 from infra.order_saga.followed import express_in_use
 from infra.order_saga.kept import steps_in_order

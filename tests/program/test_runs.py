@@ -9,7 +9,7 @@ import pulumi
 import pytest
 import yaml
 
-from handlers.saga import wiring
+from handlers.domain import wiring
 from infra.components import zips
 from infra.names import Names
 from tests.program.harness import GATEWAY, ROOT, program_file, run_program, stack_file

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import time
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING
 
 from handlers.cancellation import rules
+from handlers.common import host
 from handlers.deciding.decisions import Answer, Choice, Decision, Entry
 from handlers.order.first_release import OLD_GATEWAY
 from handlers.order.orders import ORDER_ID
@@ -71,7 +71,7 @@ def propose(sale: Sale, units: Mapping[str, int], *, restock: bool = False) -> P
     """No ``units`` means everything left. Raises `CaseRefusedError`."""
     try:
         return Proposal(
-            sale, rules.cancellation(sale, rules.CancelRequest(Origin.SUPPORT, "", units, restock), time.time())
+            sale, rules.cancellation(sale, rules.CancelRequest(Origin.SUPPORT, "", units, restock), host.now())
         )
     except rules.NotCancellableError as error:
         raise CaseRefusedError(error.obstacle, sale.order_id) from None

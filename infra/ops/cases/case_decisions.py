@@ -6,14 +6,13 @@ import getpass
 import json
 import os
 import socket
-import time
-import uuid
 from contextlib import suppress
 from dataclasses import replace
 from typing import TYPE_CHECKING, Final
 
 from botocore.exceptions import BotoCoreError, ClientError
 
+from handlers.common import host
 from handlers.common.clock import iso
 from handlers.common.table import text
 from handlers.deciding.decisions import DECISIONS_INDEX, ENDED, MOST_ORDERS, Decision, Decisions, Entry
@@ -63,7 +62,7 @@ def submit(
     answer = replace(answer, by=clean(answer.by), why=clean(answer.why))
     if not answer.by or not answer.why:
         raise CaseRefusedError("no_reason")
-    decision = Decision(key or str(uuid.uuid4()), iso(time.time()), answer, cause, entries, when_back)
+    decision = Decision(key or str(host.new_id()), iso(host.now()), answer, cause, entries, when_back)
     decisions(stack).add(decision)
     with suppress(BotoCoreError, ClientError):  # the schedule calls it within a minute anyway
         _call_decider(stack, "Event", decision.id)
@@ -93,10 +92,10 @@ def _call_decider(stack: DeployedStack, how: str, decision_id: str) -> None:
 
 def follow(stack: DeployedStack, decision: Decision, *, seconds: float) -> Iterator[Decision]:
     """The decision, and again whenever it has moved, until it ends or the time is over."""
-    deadline = time.monotonic() + seconds
+    deadline = host.monotonic() + seconds
     yield decision
-    while decision.ended_at is None and time.monotonic() < deadline:
-        time.sleep(0.3 if stack.is_local else 2)
+    while decision.ended_at is None and host.monotonic() < deadline:
+        host.sleep(0.3 if stack.is_local else 2)
         before, decision = decision, decisions(stack).read(decision.id) or decision
         if decision != before:
             yield decision
@@ -104,7 +103,7 @@ def follow(stack: DeployedStack, decision: Decision, *, seconds: float) -> Itera
 
 def open_decisions(stack: DeployedStack) -> list[Decision]:
     """Those that the decider works on, oldest first."""
-    return [decision for decision in _read(stack, decisions(stack).open(time.time())) if decision.ended_at is None]
+    return [decision for decision in _read(stack, decisions(stack).open(host.now())) if decision.ended_at is None]
 
 
 def recent_decisions(stack: DeployedStack) -> list[Decision]:

@@ -6,7 +6,6 @@ difference in the books, or a call of the reconciler that failed.
 
 from __future__ import annotations
 
-import time
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from datetime import UTC, datetime
@@ -14,6 +13,7 @@ from typing import TYPE_CHECKING, Any, Final, cast
 
 from botocore.exceptions import BotoCoreError, ClientError
 
+from handlers.common import host
 from handlers.common.json_text import json_object
 from handlers.deciding.calls import called_about
 from handlers.order.orders import ORDER_ID
@@ -119,8 +119,8 @@ def parse(raw: Mapping[str, Any], *, resumption_machine_arn: str) -> Message:
 
 
 def _receive(stack: DeployedStack, found: dict[str, Message]) -> None:
-    deadline = time.monotonic() + _READING_SECONDS
-    while len(found) < _MOST and time.monotonic() < deadline:
+    deadline = host.monotonic() + _READING_SECONDS
+    while len(found) < _MOST and host.monotonic() < deadline:
         # A long poll asks every server of the queue, so one empty answer is enough (SQS, "Short and long polling").
         page = stack.sqs.receive_message(
             QueueUrl=stack.queues["human"],

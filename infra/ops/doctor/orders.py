@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import json
-import time
 from dataclasses import dataclass, field, replace
 from itertools import chain
 from typing import TYPE_CHECKING, Any, Final
 
+from handlers.common import host
 from handlers.order.errors import PagamentoExpiradoError
 from handlers.order.gateway import Refusal
 from handlers.order.status import Status
@@ -66,7 +66,7 @@ class _Buyer:
     api: FrontDoor
     sku: str
     headers: Mapping[str, str] = field(repr=False)
-    since: float = field(default_factory=time.time)
+    since: float = field(default_factory=host.now)
 
     def order(self, check: str, card: str, *, sells: bool) -> Finding:
         reply = self._place(self._keyed(str(sells)), cartaoToken=card)
@@ -156,7 +156,7 @@ class _Buyer:
         except FrontDoorError as error:
             reply = Reply(error.status, {}, {"message": str(error)})
         if left > 1 and (reply.status in (0, 429) or reply.status >= 500):
-            time.sleep(1)
+            host.sleep(1)
             return self._request(method, path, body, headers, left - 1)
         return reply
 
@@ -241,7 +241,7 @@ def _sold_by_express(row: OrderRow) -> bool:
 
 
 def _polls(seconds: float) -> Iterator[None]:
-    deadline = time.monotonic() + seconds
-    while time.monotonic() < deadline:
+    deadline = host.monotonic() + seconds
+    while host.monotonic() < deadline:
         yield
-        time.sleep(1)
+        host.sleep(1)

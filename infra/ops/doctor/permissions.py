@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import json
-import time
 from collections import Counter
 from typing import TYPE_CHECKING, Any, Final
 
 from botocore.exceptions import ClientError
 
+from handlers.common import host
 from infra.ops.doctor.findings import Finding, Result, Target, is_absent
 from infra.ops.doctor.policy_diff import Gap, Statement, as_list, gaps
 from infra.ops.errors import OpsError
@@ -134,7 +134,7 @@ def people(target: Target) -> Iterator[Finding]:
 
 def _account_policies(target: Target) -> Iterator[tuple[str, list[Statement]]]:
     """The account's own managed policies, and the inline policies of each user, group and role, by ARN."""
-    deadline = time.monotonic() + _SEARCH_SECONDS
+    deadline = host.monotonic() + _SEARCH_SECONDS
     paginator = target.stack.client("iam").get_paginator("get_account_authorization_details")
     for page in paginator.paginate(Filter=["LocalManagedPolicy", "Role", "Group", "User"]):
         for policy in page.get("Policies", ()):
@@ -143,7 +143,7 @@ def _account_policies(target: Target) -> Iterator[tuple[str, list[Statement]]]:
         for kind in ("Role", "Group", "User"):
             for owner in page.get(f"{kind}DetailList", ()):
                 yield owner["Arn"], _statements(one["PolicyDocument"] for one in owner.get(f"{kind}PolicyList", ()))
-        if page.get("IsTruncated") and time.monotonic() > deadline:
+        if page.get("IsTruncated") and host.monotonic() > deadline:
             raise OpsError(f"the account has more policies than could be searched in {_SEARCH_SECONDS} seconds")
 
 

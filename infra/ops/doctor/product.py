@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import secrets
-import time
 from contextlib import contextmanager
 from string import ascii_lowercase
 from typing import TYPE_CHECKING, Final
 
+from handlers.common import host
 from handlers.common.clock import iso
 from handlers.common.table import n, s
 from handlers.order.basket import TEST_SKU, TEST_SKU_LETTERS, TEST_SKU_PREFIX
@@ -36,14 +36,14 @@ def product_row(sku: str, now: float) -> Item:
 @contextmanager
 def temporary_product(stack: DeployedStack) -> Generator[str]:
     """The SKU of a product that exists during the block. Also deletes the expired ones of killed runs."""
-    table, expired = stack.tables["stock"], iso(time.time() - PRICE_GRACE_SECONDS)
+    table, expired = stack.tables["stock"], iso(host.now() - PRICE_GRACE_SECONDS)
     for product in Facts(stack).products():
         if TEST_SKU.fullmatch(product.sku) and (product.price_since or "") < expired:
             stack.dynamodb.delete_item(TableName=table, Key={"sku": s(product.sku)})
     # Letters only: the API refuses digits that look like a card number.
     sku = TEST_SKU_PREFIX + "".join(secrets.choice(ascii_lowercase) for _ in range(TEST_SKU_LETTERS))
     try:
-        stack.dynamodb.put_item(TableName=table, Item=product_row(sku, time.time()))
+        stack.dynamodb.put_item(TableName=table, Item=product_row(sku, host.now()))
         yield sku
     finally:
         # An order that still holds a unit ends as usual: a release does not bring a deleted product back.

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import json
-import time
 from dataclasses import dataclass, field
 from itertools import chain, islice
 from typing import TYPE_CHECKING, Any, Final
 
+from handlers.common import host
 from handlers.common.clock import iso
 from handlers.common.json_text import json_object
 from handlers.common.table import Table
@@ -78,7 +78,7 @@ def _dead_letters(stack: DeployedStack, url: str) -> dict[str, str]:
 
 
 def _placed(stack: DeployedStack, days: int | None) -> Iterator[str]:
-    orders, now = Table(stack.dynamodb, stack.tables["orders"], "pedidoId"), time.time()
+    orders, now = Table(stack.dynamodb, stack.tables["orders"], "pedidoId"), host.now()
     since = "" if days is None else iso(max(now - days * 24 * 3600, 0))
     return chain.from_iterable(
         orders.keys_until(TIME_INDEX, partition=("status", status), until=("criadoEm", iso(now)), since=since)

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import json
-import uuid
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
+from handlers.common import host
 from handlers.events.contract import SOURCE
 from policies.resources import from_rule
 
@@ -44,7 +44,7 @@ def listening(stack: DeployedStack) -> Generator[Listener]:
 def listen(stack: DeployedStack, undo: ExitStack) -> Listener:
     """A rule and a queue of its own, so that it takes nothing from other listeners. ``undo`` deletes them."""
     events, bus = stack.client("events"), stack.names.event_bus
-    name = f"tail-{uuid.uuid4().hex[:12]}"
+    name = f"tail-{host.new_id().hex[:12]}"
     arn = f"arn:aws:sqs:{stack.region}:{stack.account}:{name}"
     rule = events.put_rule(Name=name, EventBusName=bus, EventPattern=json.dumps({"source": [SOURCE]}))["RuleArn"]
     undo.callback(events.delete_rule, Name=name, EventBusName=bus)

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import getpass
-import time
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Final
 
+from handlers.common import host
 from handlers.common.clock import iso
 from handlers.common.table import integer, n, optional_text, s
 from handlers.common.transaction import attempts, write_together
@@ -86,7 +86,7 @@ def adjust(stack: DeployedStack, request: Request, *, dry_run: bool = False) -> 
         sku=sku,
         units=request.units,
         free_before=integer(product, "saldo"),
-        at=iso(time.time()),
+        at=iso(host.now()),
         by=clean(request.by) if request.by else login,
         login=login,
         why=clean(request.why),
@@ -140,7 +140,7 @@ def _on_hand(stack: DeployedStack, sku: str) -> tuple[int, int]:
     No request reads both, and the index of reservations lags. So this reads until they stand still, and requires the
     sum that it began with: otherwise units came or went unseen, and the count may be out of date.
     """
-    reservations = Reservations(stack.dynamodb, stack.tables["reservations"], now=time.time)
+    reservations = Reservations(stack.dynamodb, stack.tables["reservations"], now=host.now)
     held: dict[str, int] = {}
     reads: list[tuple[int, dict[str, int]]] = []
     for _ in range(_MOST_READS):
@@ -158,7 +158,7 @@ def _on_hand(stack: DeployedStack, sku: str) -> tuple[int, int]:
             if free + sum(held.values()) != first_free + sum(first_held.values()):
                 break
             return free, sum(held.values())
-        time.sleep(_PAUSE_SECONDS)
+        host.sleep(_PAUSE_SECONDS)
     raise _moving(sku)
 
 

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import re
-import time
 from typing import TYPE_CHECKING, Any
 
+from handlers.common import host
 from handlers.common.table import n, s
 from handlers.order.sku import valid_sku
 from infra.ops.inventory.deliveries import Delivery, Plan
@@ -42,7 +42,7 @@ def read_csv(text: str) -> list[Goods]:
 
 def plan(stack: DeployedStack, delivery: Delivery, on_each: Callable[[], object] = lambda: None) -> Plan:
     """What the delivery would change, ready to be applied."""
-    return Plan(stack, delivery, time.time, on_each)
+    return Plan(stack, delivery, host.now, on_each)
 
 
 def receive(

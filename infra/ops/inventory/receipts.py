@@ -8,13 +8,13 @@ from __future__ import annotations
 
 import hashlib
 import json
-import uuid
 from dataclasses import dataclass
 from functools import cached_property
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from botocore.exceptions import ClientError
 
+from handlers.common import host
 from handlers.common.aws import error_code
 from handlers.common.table import Table, n, optional_integer, optional_text, s, text
 from handlers.common.transaction import write_together
@@ -56,7 +56,7 @@ def name_of_goods(goods: Iterable[Goods]) -> str:
 
 def one_off_name() -> str:
     """A name that no delivery has had."""
-    return _ONE_OFF + uuid.uuid4().hex[:12]
+    return _ONE_OFF + host.new_id().hex[:12]
 
 
 def is_one_off(name: str) -> bool:

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import time
 from dataclasses import dataclass
 from datetime import datetime
 from typing import TYPE_CHECKING, Any, Final
 
+from handlers.common import host
 from handlers.order.status import Status
 from handlers.order.waiting import Wait, waits_for
 from handlers.stock.reservations import ReservationState
@@ -86,7 +86,7 @@ def _items(stack: DeployedStack, table: str, ids: Sequence[str], attributes: Seq
         keys = [{"pedidoId": {"S": order_id}} for order_id in ids[start : start + _BATCH]]
         asked: Any = {name: {"Keys": keys, "ProjectionExpression": ", ".join(names), "ExpressionAttributeNames": names}}
         for pause in (0, 0.05, 0.2, 0.8):
-            time.sleep(pause)
+            host.sleep(pause)
             answer = stack.dynamodb.batch_get_item(RequestItems=asked)
             yield from map(plain, answer["Responses"].get(name, ()))
             if not (asked := answer.get("UnprocessedKeys")):

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from itertools import chain
 from typing import TYPE_CHECKING, Final
 
+from handlers.common import host
 from handlers.common.table import MalformedItemError, integer, member, submap, text
 from handlers.order.status import Status
 from handlers.stock.reservations import ReservationState
@@ -80,7 +80,7 @@ def apply(stack: DeployedStack, planned: Report, on_row: Callable[[], object] = 
 
 class _Pass:
     def __init__(self, stack: DeployedStack, on_row: Callable[[], object], *, write: bool) -> None:
-        self._tables = MigrationTables(stack, time.time)
+        self._tables = MigrationTables(stack, host.now)
         self._on_row = on_row
         self._write = write
         self._report = Report(stack.name, upgraded=self._tables.is_upgraded(), applied=write)
@@ -135,7 +135,7 @@ class _Pass:
             sku = text(row, "sku")
             if any(one["table"] == "stock" and one["key"] == sku for one in self._report.skipped):
                 raise NotWrittenError(f"its product {sku} comes first")
-            new = converted(row, self._unsettled.get(order_id), product_exists=sku in self._skus, now=time.time())
+            new = converted(row, self._unsettled.get(order_id), product_exists=sku in self._skus, now=host.now())
             if self._write:
                 self._tables.replace_order(row, new)
             return new

@@ -7,6 +7,7 @@ from dataclasses import dataclass, replace
 from datetime import UTC, datetime, timedelta
 from typing import TYPE_CHECKING, Any, Final, Literal
 
+from handlers.common import host
 from handlers.common.json_text import json_object
 from handlers.order.errors import refused_lines
 from handlers.order.status import Status, StepName
@@ -164,7 +165,7 @@ class OrderView:
 
 def describe(order: Order, stack: DeployedStack, now: datetime | None = None) -> OrderView:
     """Everything to say of the order. Later versions may add keys; they never rename one."""
-    row, seen_at = order.row, now or datetime.now(UTC)
+    row, seen_at = order.row, now or datetime.fromtimestamp(host.now(), UTC)
     reason, waiting, verdict = _reason(order), _waiting(order), _verdict(order)
     lines, state = timeline(order), state_of(row)
     option = "" if stack.is_local else f" -s {stack.name}"

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from botocore.exceptions import ClientError
 
+from handlers.common import host
 from handlers.common.aws import error_code
 from handlers.common.json_text import json_object
 from handlers.order.errors import AguardandoClienteError
@@ -112,7 +113,7 @@ def read_execution(stack: DeployedStack, arn: str) -> Execution | None:
     except ClientError as error:
         if not error_code(error).startswith("AccessDenied"):
             raise
-        ended = described.get("stopDate") or datetime.now(UTC)
+        ended = described.get("stopDate") or datetime.fromtimestamp(host.now(), UTC)
         events = _logged(stack.client("logs"), arn, described["startDate"], ended)
     return Execution(
         arn=arn,

@@ -6,6 +6,7 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import TYPE_CHECKING, Any, Final, Literal
 
+from handlers.common import host
 from handlers.order.errors import AutorizacaoVencidaError
 from handlers.order.first_release import OLD_GATEWAY
 from handlers.order.gateway import RefundState
@@ -13,7 +14,6 @@ from handlers.order.ledger import ChargeState
 from handlers.order.status import Status
 from handlers.order.waiting import Wait, waits_for
 from handlers.reconciliation.rows import CaseReason
-from handlers.saga import wiring
 
 if TYPE_CHECKING:
     from infra.ops.orders.facts import OrderRow
@@ -112,7 +112,7 @@ def _approved(row: OrderRow, amount: int, taken: int, payment: str, *, confirmed
     # Earlier releases recorded it only as the case's cause.
     if "vencida" in row["cobranca"] or row.get("causa") == AutorizacaoVencidaError.__name__:
         return Money("none", "expired", amount, 0, 0, payment)
-    if "capturarAte" in row["cobranca"] and wiring.now() >= row["cobranca"]["capturarAte"]:
+    if "capturarAte" in row["cobranca"] and host.now() >= row["cobranca"]["capturarAte"]:
         # Still open: a capture may have arrived in time, and only the gateway knows.
         return Money("held", "overdue", amount, 0, 0, payment)
     return Money("held", "held_to_take" if confirmed else "held", amount, 0, 0, payment)

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 from flask import Blueprint, abort, g, redirect, render_template, request, url_for
 
+from handlers.common import host
 from handlers.deciding.decisions import Choice, Progress
 from infra.ops.cancellation.proposal import Proposal, propose, read_sale
 from infra.ops.cases.case_decisions import decisions, may_decide, who_asks
@@ -32,7 +33,7 @@ def form(order_id: str, refused: CaseRefusedError | None = None) -> str:
         refused = refused or error
     may = shared(may_decide, seconds=60)
     return render_template(
-        "cancel.html", sale=sale, whole=whole, chosen=chosen, refused=refused, may=may, key=uuid.uuid4()
+        "cancel.html", sale=sale, whole=whole, chosen=chosen, refused=refused, may=may, key=host.new_id()
     )
 
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import time
 import uuid
 from contextlib import suppress
 from datetime import datetime
@@ -11,6 +10,7 @@ from typing import TYPE_CHECKING, Final
 
 from flask import Blueprint, abort, g, redirect, render_template, request, url_for
 
+from handlers.common import host
 from handlers.common.clock import from_iso
 from handlers.deciding.decisions import MOST_ORDERS, Answer, Choice, Progress
 from handlers.order.orders import ORDER_ID
@@ -63,7 +63,7 @@ def index(refused: CaseRefusedError | None = None) -> str:
         refused=refused,
         recent=shared(recent_decisions),
         may=shared(may_decide, seconds=60),
-        key=uuid.uuid4(),
+        key=host.new_id(),
         **_TOOLS,
     )
 
@@ -145,7 +145,7 @@ def _fingerprint(shown: Sequence[Case]) -> str:
 
 def _is_stalled(decision: Decision) -> bool:
     last = max(decision.held_until, from_iso(decision.created_at))
-    return decision.ended_at is None and time.time() - last > _SILENT_SECONDS
+    return decision.ended_at is None and host.now() - last > _SILENT_SECONDS
 
 
 def _minutes_left(decision: Decision) -> int | None:
@@ -153,7 +153,7 @@ def _minutes_left(decision: Decision) -> int | None:
     ended = decision.having(Progress.DONE, Progress.FAILED)
     if not ended or not decision.to_do:
         return None
-    seconds = time.time() - min(entry.first_try for entry in ended)
+    seconds = host.now() - min(entry.first_try for entry in ended)
     return int(seconds / len(ended) * len(decision.to_do) // 60) + 1
 
 

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 from botocore.exceptions import BotoCoreError, ClientError
 
+from handlers.common import host
 from infra.ops.health.gateway_pulse import Pulse, read_pulse
 from infra.ops.panel.context import shared
 
@@ -19,8 +20,8 @@ def gateway_pulse() -> Pulse:
     try:
         return shared(_read, seconds=5, patience=5)
     except (BotoCoreError, ClientError, TimeoutError):  # orders and cases must open without CloudWatch
-        return Pulse("unknown", None, None, datetime.now(UTC), ())
+        return Pulse("unknown", None, None, datetime.fromtimestamp(host.now(), UTC), ())
 
 
 def _read(stack: DeployedStack) -> Pulse:
-    return read_pulse(stack, datetime.now(UTC))
+    return read_pulse(stack, datetime.fromtimestamp(host.now(), UTC))

@@ -16,6 +16,7 @@ from babel.messages.pofile import read_po
 from babel.numbers import format_currency, format_decimal
 from babel.support import Translations
 
+from handlers.common import host
 from handlers.common.redaction import mask
 from handlers.order.sku import valid_sku
 from handlers.order.status import StepName
@@ -56,7 +57,7 @@ class Words:
 
     def __init__(self, language: str = ENGLISH, now: datetime | None = None) -> None:
         self.language = language
-        self.now = now or datetime.now(UTC)
+        self.now = now or datetime.fromtimestamp(host.now(), UTC)
         self.translate = _catalogue(language).gettext
         self._plural = _catalogue(language).ngettext
 

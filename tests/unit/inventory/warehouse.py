@@ -7,6 +7,7 @@ from unittest.mock import patch
 
 from click.testing import CliRunner
 
+from handlers.common.host import Host, running_on
 from handlers.order.basket import OrderLine
 from handlers.stock.balances import Stock
 from handlers.stock.reservations import Reservations
@@ -53,13 +54,11 @@ class Warehouse:
 def warehouse(folder):
     """With one thread, so that a seed decides everything, and without pauses."""
     shop = Warehouse(folder)
-    clock = SimpleNamespace(time=count(1_800_000_000).__next__, sleep=lambda _: None)
+    clock = Host(now=count(1_800_000_000).__next__, sleep=lambda _: None)
     inline = SimpleNamespace(map=map, shutdown=lambda **_: None)
     with (
         patch("infra.ops.deployed_stack.aws", lambda _: shop.stack),
         patch("infra.ops.inventory.deliveries.ThreadPoolExecutor", lambda _: inline),
-        patch("infra.ops.inventory.adjustments.time", clock),
-        patch("infra.ops.inventory.goods.time", clock),
-        patch("handlers.common.transaction.time", clock),
+        running_on(clock),
     ):
         yield shop

@@ -7,6 +7,7 @@ from unittest.mock import patch
 
 import pytest
 
+from handlers.common.host import Host, running_on
 from handlers.order.basket import MOST_LINES, OrderLine
 from handlers.order.listing import search_text
 from infra.ops.errors import OpsError
@@ -47,7 +48,10 @@ def test_an_order_that_dynamodb_was_too_busy_for_is_never_just_missing() -> None
     table = stack.tables["orders"]
     busy: dict[str, object] = {"Responses": {}, "UnprocessedKeys": {table: {"Keys": [{"pedidoId": {"S": ID}}]}}}
     found = {"Responses": {table: [typed(row_of(STORIES["confirmado"]))]}}
-    with patch("time.sleep"), patch.object(FakeAws, "batch_get_item", side_effect=[busy, found, *[busy] * 4]):
+    with (
+        running_on(Host(sleep=lambda _: None)),
+        patch.object(FakeAws, "batch_get_item", side_effect=[busy, found, *[busy] * 4]),
+    ):
         assert [line.order for line in glances(stack, [ID])] == [ID]
         with pytest.raises(OpsError, match="too busy"):
             glances(stack, [ID])

@@ -11,9 +11,9 @@ import pytest
 from handlers.common import environment
 from handlers.common.clock import iso
 from handlers.common.metrics import NAMESPACE, UNITS, Metric, emit
+from handlers.domain import wiring
 from handlers.order.errors import CestaError
 from handlers.order.status import Status
-from handlers.saga import wiring
 from handlers.stock.reservations import ReservationState
 from tests.gateway.without_fence import WithoutFence
 from tests.inprocess.cancelling import cancel

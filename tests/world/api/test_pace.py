@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-from typing import Any, cast
-
 import pytest
 
+from handlers.common import host
 from tests.world.api.world import BODY, World
 
 
@@ -29,9 +28,8 @@ class Clock:
 @pytest.fixture
 def clock(world: World, monkeypatch: pytest.MonkeyPatch) -> Clock:
     fake = Clock()
-    # Chalice leaves no trace of the modules it loaded, but the app's functions know them.
-    door: dict[str, Any] = cast("Any", world.app).routes["/pedidos"]["POST"].view_function.__wrapped__.__globals__
-    monkeypatch.setitem(door["Starter"].start_batch.__globals__, "time", fake)
+    monkeypatch.setattr(host.current(), "monotonic", fake.monotonic)
+    monkeypatch.setattr(host.current(), "sleep", fake.sleep)
     return fake
 
 

@@ -9,8 +9,9 @@ from urllib.parse import urlencode
 import pytest
 
 from handlers import charge_payment
+from handlers.domain import wiring
 from handlers.order.gateway import Traits
-from handlers.saga import wiring
+from handlers.wiring import payments
 from infra.local.gateway.core import Gateway
 from infra.local.gateway.server import SimulatorServer
 from infra.ops.doctor.keys import KeyCheck
@@ -41,7 +42,7 @@ def check(aws, server, monkeypatch):
     variables = {"GATEWAYS": "simulator", "GATEWAY_URL": server.url, "STACK": "dev", "GATEWAY_PARAMETERS": "/g"}
     for name, value in variables.items():
         monkeypatch.setenv(name, value)
-    monkeypatch.setattr(wiring, "ssm", lambda: aws["ssm"].client)
+    monkeypatch.setattr(payments, "ssm", lambda: aws["ssm"].client)
 
     def run(prefix="rk_test_", stored=OPERATIONS):
         server.credentials = {operation: prefix + operation for operation in OPERATIONS}

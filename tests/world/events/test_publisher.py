@@ -6,13 +6,13 @@ import pytest
 
 from handlers.common.clock import iso
 from handlers.deciding.decisions import Choice
+from handlers.domain import wiring
 from handlers.order import orders
 from handlers.order.basket import TEST_SKU_LETTERS, TEST_SKU_PREFIX, OrderLine, as_attribute
 from handlers.order.listing import customer_code
 from handlers.order.outbox import EventType
 from handlers.order.status import Status
 from handlers.reconciliation.decisions import GATEWAY_SOURCE
-from handlers.saga import wiring
 from handlers.stock.reservations import ReservationState
 from infra.order_saga.kept import in_flight
 from tests.inprocess.functions import CONCILIADOR, DEFINITIONS, EVENTS_DLQ, MACHINE, RESOURCES

@@ -3,9 +3,9 @@
 import pytest
 
 from handlers.deciding.decisions import Choice
+from handlers.domain import wiring
 from handlers.reconciliation.decisions import waiting_since
 from handlers.reconciliation.rows import ReconcilerRows
-from handlers.saga import wiring
 from tests.exhaustive.crash.points import every_point
 from tests.gateway.without_fence import WithoutFence
 from tests.inprocess.functions import CREATED, ORDERS, STARTER, STOCK_TABLE, switch_lane

@@ -2,14 +2,12 @@
 
 import json
 from pathlib import Path
-from types import SimpleNamespace
 
 import pytest
 from click.testing import CliRunner
 
 from infra.cli import main
 from infra.local import running
-from infra.ops.migration import run, unmigrated
 from infra.ops.orders.facts import plain
 from tests.inprocess.functions import API, ORDERS, STOCK_TABLE, gateway_event, installed
 from tests.inprocess.scene import Scene
@@ -83,6 +81,4 @@ def here():
 def shop(here, monkeypatch):
     here.world = Shop()
     monkeypatch.setattr(running, "running_embedded", lambda: here.world.target)
-    for module in (run, unmigrated):
-        monkeypatch.setattr(module, "time", SimpleNamespace(time=lambda: here.world.now))
     return here.world

@@ -28,7 +28,7 @@ def audit(scene: Scene, **event: Any) -> dict[str, str]:
 
 
 def without_slices(monkeypatch):
-    monkeypatch.setattr("handlers.saga.wiring.Stripe", type("Older", (Stripe,), {"payments_between": None}))
+    monkeypatch.setattr("handlers.wiring.payments.Stripe", type("Older", (Stripe,), {"payments_between": None}))
 
 
 def test_an_order_that_went_well_and_one_that_was_undone_differ_in_nothing(scene: Scene) -> None:

@@ -6,10 +6,10 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
+from handlers.domain import wiring
 from handlers.order.gateway import Payment, PaymentState, Refund, RefundState, Refusal
 from handlers.order.ledger import ChargeState, LedgerCharge, PaymentLedger
 from handlers.order.status import Status
-from handlers.saga import wiring
 from tests.inprocess.scene import AMOUNT, CARD, ORDER, Scene, charge, refunds
 
 if TYPE_CHECKING:

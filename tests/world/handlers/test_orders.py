@@ -10,9 +10,9 @@ import pytest
 
 from handlers.common.clock import iso
 from handlers.common.table import MalformedItemError
+from handlers.domain import wiring
 from handlers.order.orders import Order, StoredOrder, canonical_input
 from handlers.order.status import Status, allowed_from
-from handlers.saga import wiring
 from tests.inprocess.functions import ORDERS
 from tests.inprocess.scene import AMOUNT, CARD, LINES, ORDER, SKU, Scene, charge
 from tests.inprocess.world import START

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any, cast
 import pytest
 
 from handlers.deciding.decisions import Choice
+from handlers.domain import wiring
 from handlers.order.errors import (
     AutorizacaoVencidaError,
     CartaoRecusadoError,
@@ -20,7 +21,6 @@ from handlers.order.errors import (
     PedidoJaConfirmadoError,
 )
 from handlers.order.status import FINAL, Status
-from handlers.saga import wiring
 from handlers.stock.reservations import ReservationState
 from infra.local.gateway.tokens import TOKENS, Behaviour, Step, Trouble
 from tests.gateway.without_fence import WithoutFence

@@ -9,11 +9,11 @@ import pytest
 
 from handlers.common import environment
 from handlers.common.clock import iso
+from handlers.domain import wiring
 from handlers.order.errors import ConflitoTransitorioError, ErroInesperado
 from handlers.order.status import Status
 from handlers.reconciliation.decisions import MOST_RESENDS
 from handlers.reconciliation.round import MOST_ORDERS
-from handlers.saga import wiring
 from handlers.saga.executions import order_of_execution
 from handlers.stock.reservations import ReservationState
 from tests.inprocess.functions import CONCILIADOR, CREATED, MACHINE, ORDERS, RESUMPTION

@@ -6,10 +6,10 @@ from typing import TYPE_CHECKING, Any, cast
 
 import pytest
 
+from handlers.domain import wiring
 from handlers.order.errors import ErroInesperado
 from handlers.order.status import Status
 from handlers.reconciliation.decisions import GATEWAY_SOURCE
-from handlers.saga import wiring
 from infra.local.gateway.tokens import TOKENS, Behaviour
 from tests.gateway.without_fence import WithoutFence
 from tests.inprocess.functions import CONCILIADOR

@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from handlers.common import environment
+from handlers.domain import wiring
 from handlers.order.errors import ErroInesperado
-from handlers.saga import wiring
 from tests.inprocess.process import Moment
 from tests.inprocess.scene import BALANCE, Scene
 
@@ -41,8 +41,6 @@ def test_a_missing_variable_is_named_before_anything_is_done(
 ) -> None:
     row = scene.paid_order()
     monkeypatch.delenv(variable)
-    for kept in (wiring.stock, wiring.reservations, wiring.orders, wiring.ledger, wiring.gateways):
-        kept.cache_clear()
     with pytest.raises(ErroInesperado, match=variable):
         scene.step(step)
     assert scene.order_row is row, "nothing was written"

@@ -13,7 +13,7 @@ from handlers.deciding.decisions import Choice
 from handlers.order.basket import TEST_SKU_LETTERS, TEST_SKU_PREFIX
 from handlers.order.errors import GatewayIndisponivelError
 from handlers.payments.gateways import Gateways
-from handlers.saga import wiring
+from handlers.wiring import payments
 from infra.local.gateway.answers import UNAVAILABLE
 from infra.order_saga.kept import in_flight
 from tests.exhaustive.crash.scenarios import SCENARIOS, Scenario, run
@@ -252,7 +252,6 @@ def test_only_an_order_without_a_payment_moves_to_a_new_first_gateway(nth, charg
     world = Outage(nth)
     world.after(10 * MINUTE)
     with patch.dict(os.environ, {environment.GATEWAYS: "simulator/b,simulator"}):
-        wiring.gateways.cache_clear()
         world.ends("CONFIRMADO")
     assert world.row("p-1")["cobranca"]["M"]["gateway"]["S"] == charged_at
 
@@ -273,7 +272,7 @@ def test_a_gateway_without_a_fence_is_charged_once(applied):
             return super().look_up(ref)
 
     gateway = Away(START)
-    with patch.object(wiring, "gateways", lambda: Gateways(("simulator",), lambda _: gateway)):
+    with patch.object(payments, "gateways", lambda: Gateways(("simulator",), lambda _: gateway)):
         assert world.after(6 * HOUR) == ("RECEBIDO", "GATEWAY")
         assert world.after(7 * HOUR) == ("CONFIRMADO", None)
     assert (len(arrived), gateway.money()) == (1, Order().body()["valorCentavos"])

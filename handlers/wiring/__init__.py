@@ -1,0 +1,1 @@
+"""Builds what the entry points need from their host. Everything below is given its dependencies."""
