@@ -14,8 +14,9 @@ from handlers.common.redaction import make_logger
 from handlers.common.settings import required, time_scale
 from handlers.customer_wait.hints import HINT, deliver_hint
 from handlers.deciding.calls import clear_calls
-from handlers.deciding.cancellations import SaleDelivery
+from handlers.deciding.cancellations import SaleDecisionRunner
 from handlers.deciding.run import STEADY_SECONDS, Run
+from handlers.deciding.runner import DecisionRunner
 from handlers.saga.error_mapping import as_cesta_error
 from handlers.wiring import cases, payments, repositories
 
@@ -36,22 +37,17 @@ _SHORTEST_PAUSE_SECONDS: Final = 0.3
 @logger.inject_lambda_context(log_event=False, clear_state=True)
 def handler(event: Mapping[str, object], context: LambdaContext) -> None:
     """The Lambda entry point. The event may name a new decision; what was decided is only ever read from the table."""
+    executions = repositories.executions()
     if HINT in event:
-        waits, executions = repositories.waits(), repositories.executions()
+        waits = repositories.waits()
         deliver_hint(str(event[HINT]), waits=waits, executions=executions, now=host.now, sleep=host.sleep)
         return
     ends_at = math.ceil(host.now() + context.get_remaining_time_in_millis() / 1000)
     orders = repositories.orders_table()
+    order_saga = DecisionRunner(orders, executions, repositories.reservations(), repositories.stock(), host.now)
     run = Run(
         decisions=cases.decisions(),
-        delivery=SaleDelivery(
-            orders,
-            repositories.executions(),
-            repositories.reservations(),
-            repositories.stock(),
-            host.now,
-            repositories.sales(),
-        ),
+        runner=SaleDecisionRunner(repositories.sales(), orders, executions, host.now, order_saga),
         ledger=repositories.ledger(),
         gateways=payments.gateways(),
         now=host.now,

@@ -31,8 +31,9 @@ from handlers.reconciliation.audit import (
 from handlers.reconciliation.closed import ClosedOrderCheck
 from handlers.reconciliation.daily_audit import DailyAudit
 from handlers.reconciliation.decisions import GATEWAY_SOURCE, SCHEDULE_SOURCE, ReconcilerTiming
-from handlers.reconciliation.round import OrderOutcome, OrderReconciler
-from handlers.reconciliation.sales import SaleReconciler
+from handlers.reconciliation.outcomes import Cases, OrderOutcome
+from handlers.reconciliation.round import OrderReconciler
+from handlers.reconciliation.sales import SaleCheck
 from handlers.saga.error_mapping import as_cesta_error
 from handlers.saga.event import UNKNOWN_ORDER
 from handlers.saga.executions import order_of_execution
@@ -202,20 +203,25 @@ def _log(order_id: str, result: OrderOutcome, error: Exception | None) -> None:
 def _reconciler(waiting: int = 0) -> OrderReconciler:
     timing = ReconcilerTiming().scaled(time_scale())
     created, human = required(environment.CREATED_QUEUE_URL), required(environment.HUMAN_QUEUE_URL)
-    return SaleReconciler(
-        sales=repositories.sales(),
-        rows=cases.reconciler_rows(),
-        executions=repositories.executions(),
+    rows, executions, reservations = cases.reconciler_rows(), repositories.executions(), repositories.reservations()
+    closed_check = ClosedOrderCheck(
+        ledger=repositories.ledger(), reservations=reservations, gateways=payments.gateways(), timing=timing
+    )
+    opener = Cases(rows, lambda body: aws.sqs().send_message(QueueUrl=human, MessageBody=body))
+
+    def send_order(body: str) -> None:
+        aws.sqs().send_message(QueueUrl=created, MessageBody=body)
+
+    sale_check = SaleCheck(repositories.sales(), rows, executions, closed_check, send_order, opener, host.now, timing)
+    return OrderReconciler(
+        rows=rows,
+        executions=executions,
         orders=repositories.orders(),
-        reservations=repositories.reservations(),
-        closed_check=ClosedOrderCheck(
-            ledger=repositories.ledger(),
-            reservations=repositories.reservations(),
-            gateways=payments.gateways(),
-            timing=timing,
-        ),
-        send_order=lambda body: aws.sqs().send_message(QueueUrl=created, MessageBody=body),
-        call_person=lambda body: aws.sqs().send_message(QueueUrl=human, MessageBody=body),
+        reservations=reservations,
+        closed_check=closed_check,
+        sale_check=sale_check,
+        send_order=send_order,
+        cases=opener,
         now=host.now,
         timing=timing,
         record=_log,

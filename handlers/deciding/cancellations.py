@@ -14,7 +14,6 @@ from handlers.common.table import (
     optional_text,
 )
 from handlers.deciding.decisions import Choice, Decision, Entry, Progress
-from handlers.deciding.delivery import Delivery
 from handlers.order.cases import SaleCause
 from handlers.order.sale import Cancellation, Origin, Sale
 
@@ -22,6 +21,10 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from handlers.cancellation.sales import Sales
+    from handlers.common.clock import Clock
+    from handlers.common.table import Table
+    from handlers.deciding.runner import DecisionRunner
+    from handlers.saga.executions import Executions
 
 CAUSES: Final[Mapping[str, str]] = {
     SaleCause.STOCK: "cancel_stock",
@@ -34,16 +37,20 @@ _BY_HAND: Final[Mapping[SaleCause | None, str]] = {SaleCause.STOCK: "estoqueManu
 
 
 @dataclass(frozen=True)
-class SaleDelivery(Delivery):
-    """Leaves the order saga's cases to `Delivery`. Each call may be repeated."""
+class SaleDecisionRunner:
+    """Each call may be repeated."""
 
     sales: Sales
+    orders: Table
+    executions: Executions
+    now: Clock
+    order_saga: DecisionRunner  # takes the cases that arose before the sale
 
     def advance(self, decision: Decision, entry: Entry) -> Entry:
         """Take the next step with this order, if there is one now."""
         cancels = decision.answer.choice is Choice.CANCEL
         if not cancels and decision.cause not in CAUSES.values():
-            return super().advance(decision, entry)
+            return self.order_saga.advance(decision, entry)
         sale = self.sales.read(entry.order_id)
         if sale is None:
             return entry._replace(progress=Progress.CHANGED)
@@ -71,7 +78,7 @@ class SaleDelivery(Delivery):
         if not sale.settled:
             # It was never paid. The order saga ends first, and finds nothing to capture.
             retry = replace(decision, answer=replace(answer, choice=Choice.RETRY))
-            moved = super().advance(retry, entry._replace(seen=entry.seen.rpartition("/")[2]))
+            moved = self.order_saga.advance(retry, entry._replace(seen=entry.seen.rpartition("/")[2]))
             progress = Progress.UNDER_WAY if moved.progress in {Progress.DONE, Progress.CHANGED} else moved.progress
             return moved._replace(seen=entry.seen, progress=progress)
         if sale.running == accepted and self.executions.of_cancellation(sale.order_id, accepted.number) is None:

@@ -14,8 +14,8 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
 
     from handlers.common.clock import Clock
+    from handlers.deciding.cancellations import SaleDecisionRunner
     from handlers.deciding.decisions import Decision, Decisions, Entry
-    from handlers.deciding.delivery import Delivery
     from handlers.order.ledger import PaymentLedger
     from handlers.payments.gateways import Gateways
 
@@ -34,7 +34,7 @@ class Run:
     """A run holds each decision that it works on, so that runs side by side leave each other alone."""
 
     decisions: Decisions
-    delivery: Delivery
+    runner: SaleDecisionRunner
     ledger: PaymentLedger
     gateways: Gateways
     now: Clock
@@ -78,7 +78,7 @@ class Run:
     def _try(self, decision: Decision, entry: Entry) -> Entry:
         entry = entry._replace(first_try=entry.first_try or int(self.now()))
         try:
-            entry = self.delivery.advance(decision, entry)
+            entry = self.runner.advance(decision, entry)
         except Exception as error:  # the others go on
             self.log_failure(entry.order_id, error)
         if entry.progress is Progress.QUEUED and self.now() - entry.first_try > _DELIVERY_SECONDS:

@@ -7,12 +7,9 @@ not matter if a run dies, comes late, or overlaps with another: a person is call
 from __future__ import annotations
 
 import zlib
-from collections import Counter
-from dataclasses import dataclass, field
-from enum import StrEnum
+from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
-from handlers.common.metrics import Metric
 from handlers.order.errors import ErroInesperado, GatewayIndisponivelError, TransientError
 from handlers.order.orders import canonical_input
 from handlers.order.status import ENDED_WITHOUT_A_SALE, Status
@@ -24,10 +21,10 @@ from handlers.reconciliation.decisions import (
     hold_left_to_a_person,
     hold_overdue,
     key_of_case,
-    message,
     message_due,
     waiting_since,
 )
+from handlers.reconciliation.outcomes import Cases, OrderOutcome, RoundResult
 from handlers.reconciliation.rows import CaseReason, OrderIndex
 from handlers.saga.executions import case_key
 
@@ -39,6 +36,7 @@ if TYPE_CHECKING:
     from handlers.reconciliation.closed import ClosedOrderCheck
     from handlers.reconciliation.decisions import ReconcilerTiming
     from handlers.reconciliation.rows import ReconcilerRow, ReconcilerRows
+    from handlers.reconciliation.sales import SaleCheck
     from handlers.saga.executions import Execution, Executions
     from handlers.stock.reservations import Reservations
 
@@ -58,31 +56,6 @@ _CLOSED: Final = (Status.FALHOU_COMPENSADO, Status.FALHOU_SEM_RESERVA, Status.RE
 _CHECKED: Final = (*_CLOSED, Status.CONFIRMADO)
 
 
-class OrderOutcome(StrEnum):
-    """What became of one order, and the metric that counts it."""
-
-    HEALTHY = Metric.ORDERS_HEALTHY
-    SENT_AGAIN = Metric.ORDERS_SENT_AGAIN
-    ESCALATED = Metric.CASES_OPENED
-    SETTLED = Metric.ORDERS_SETTLED
-    FAILED = Metric.RECONCILIATIONS_FAILED
-
-
-@dataclass
-class RoundResult:
-    """What one round did and saw."""
-
-    counts: Counter[OrderOutcome] = field(default_factory=Counter[OrderOutcome])
-    oldest_case_seconds: float = 0  # how long the oldest case has waited for a person
-    holds_ending: int = 0  # confirmed orders whose money must be taken within a day
-    holds: list[ReconcilerRow] = field(default_factory=list["ReconcilerRow"])  # cases with an open authorisation
-
-    def see_case(self, since: float | None, *, now: float) -> None:
-        """Note how long this case has waited, if it is one."""
-        if since is not None:
-            self.oldest_case_seconds = max(self.oldest_case_seconds, now - since)
-
-
 @dataclass(frozen=True)
 class OrderReconciler:
     """One reconciler."""
@@ -92,8 +65,9 @@ class OrderReconciler:
     orders: Orders
     reservations: Reservations
     closed_check: ClosedOrderCheck
+    sale_check: SaleCheck
     send_order: Callable[[str], object]  # queues a message for the starter
-    call_person: Callable[[str], object]  # queues a message for a person
+    cases: Cases
     now: Clock
     timing: ReconcilerTiming
     record: Callable[[str, OrderOutcome, Exception | None], object]  # called for each order
@@ -153,7 +127,9 @@ class OrderReconciler:
         if row is None:
             raise ErroInesperado(order_id, "an execution failed, but the order is not in the table; find out why")
         after_sale = row.status is Status.CONFIRMADO and row.pending_since is None
-        return row, self.check_sale(RoundResult(), order_id, ask=False) if after_sale else self._settle(row, execution)
+        if after_sale:
+            return row, self.sale_check.check(RoundResult(), order_id, ask=False)
+        return row, self._settle(row, execution)
 
     def hear_of_payment(self, order_id: str) -> None:
         """Something happened to an order's money, says the gateway. Write down what; the next round acts on it."""
@@ -164,10 +140,7 @@ class OrderReconciler:
         self.closed_check.refresh(row)
         if row.status in _CHECKED:
             self.rows.check_soon(row)
-
-    def check_sale(self, done: RoundResult, order_id: str, *, ask: bool) -> OrderOutcome:  # noqa: ARG002
-        """Look at a confirmed order whose saga is over. Only `SaleReconciler` knows what may happen to it."""
-        return OrderOutcome.HEALTHY
+        self.sale_check.hear_of_payment(order_id)
 
     def _due(self) -> Sequence[tuple[OrderIndex, str]]:
         """The orders of this round: all that are due, or a share of them if there are too many.
@@ -198,7 +171,7 @@ class OrderReconciler:
         if row is None:
             return OrderOutcome.HEALTHY
         if index is OrderIndex.CHECKS and row.status is Status.CONFIRMADO:
-            return self.check_sale(done, order_id, ask=ask)
+            return self.sale_check.check(done, order_id, ask=ask)
         if index is OrderIndex.CHECKS:
             return self._check_closed(done, row, execution, ask=ask)
         done.see_case(waiting_since(row), now=self.now())
@@ -242,15 +215,7 @@ class OrderReconciler:
         if case_key(self.executions.latest(row.order_id)) != case_key(execution):
             # A person resumed the order while we looked.
             return OrderOutcome.HEALTHY
-        return self._claim(row, execution, reason, key)
-
-    def _claim(self, row: ReconcilerRow, execution: Execution | None, reason: CaseReason, key: str) -> OrderOutcome:
-        claimed_at = self.rows.claim(row, key=key, reason=reason)
-        if claimed_at is None:
-            return OrderOutcome.HEALTHY
-        self.call_person(message(row, reason, execution))
-        self.rows.mark_notified(row.order_id, key=key, claimed_at=claimed_at)
-        return OrderOutcome.ESCALATED
+        return self.cases.open(row, execution, reason, key)
 
     def _check_closed(
         self, done: RoundResult, row: ReconcilerRow, execution: Execution | None, *, ask: bool

@@ -16,32 +16,45 @@ from handlers.order.gateway import RefundState
 from handlers.order.waiting import Wait
 from handlers.reconciliation.closed import REFUND_LOOKS
 from handlers.reconciliation.decisions import message_due
-from handlers.reconciliation.round import OrderOutcome, OrderReconciler, RoundResult
+from handlers.reconciliation.outcomes import Cases, OrderOutcome, RoundResult
 from handlers.reconciliation.rows import CaseReason, ReconcilerRow
 from handlers.saga.executions import Execution, case_key
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
+
     from handlers.cancellation.sales import Sales
+    from handlers.common.clock import Clock
     from handlers.order.sale import Sale
+    from handlers.reconciliation.closed import ClosedOrderCheck
+    from handlers.reconciliation.decisions import ReconcilerTiming
+    from handlers.reconciliation.rows import ReconcilerRows
+    from handlers.saga.executions import Executions
 
 
-@dataclass(frozen=True, kw_only=True)
-class SaleReconciler(OrderReconciler):
-    """The reconciler, with what may happen after the order saga. Such orders have ``verificarEm`` until all is well."""
+@dataclass(frozen=True)
+class SaleCheck:
+    """What may happen after the order saga. Such orders have ``verificarEm`` until all is well."""
 
     sales: Sales
+    rows: ReconcilerRows
+    executions: Executions
+    closed_check: ClosedOrderCheck
+    send_order: Callable[[str], object]  # queues a message for the starter
+    cases: Cases
+    now: Clock
+    timing: ReconcilerTiming
 
     def hear_of_payment(self, order_id: str) -> None:
         """A reversal becomes a case at once.
 
         The warehouse drops an order that it is refused. If the refund failed before the next round, nobody would ship.
         """
-        super().hear_of_payment(order_id)
         sale = self.sales.read(order_id)
         if sale is not None and sale.reversed:
-            self.check_sale(RoundResult(), order_id, ask=False)
+            self.check(RoundResult(), order_id, ask=False)
 
-    def check_sale(self, done: RoundResult, order_id: str, *, ask: bool) -> OrderOutcome:
+    def check(self, done: RoundResult, order_id: str, *, ask: bool) -> OrderOutcome:
         """Queue a cancellation that did not start, call a person, or set the next look."""
         before = self.sales.read(order_id)
         number = len(before.cancellations) if before else 0
@@ -102,7 +115,7 @@ class SaleReconciler(OrderReconciler):
             return OrderOutcome.HEALTHY
         # A person may have started the next attempt while we looked.
         same = not number or self.executions.of_cancellation(row.order_id, number) == execution
-        return self._claim(row, execution, reason, key) if same else OrderOutcome.HEALTHY
+        return self.cases.open(row, execution, reason, key) if same else OrderOutcome.HEALTHY
 
 
 def _trouble(sale: Sale, execution: Execution | None) -> CaseReason | None:

@@ -36,7 +36,7 @@ if TYPE_CHECKING:
 
 
 POLICY: Final = ALL_ROLES["conciliador"].policy(Stack("cesta", "us-east-1", "123456789012"))
-MODULES: Final = tuple(f"handlers/reconciliation/{name}.py" for name in ("round", "closed"))
+MODULES: Final = tuple(f"handlers/reconciliation/{name}.py" for name in ("round", "outcomes", "closed"))
 REPOSITORIES: Final[dict[str, type]] = {
     "rows": ReconcilerRows,
     "orders": Orders,

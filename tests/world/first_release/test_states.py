@@ -4,7 +4,7 @@ import pytest
 
 from handlers.deciding.decisions import Choice
 from handlers.reconciliation.audit import AUDIT_SOURCE
-from handlers.reconciliation.round import OrderOutcome
+from handlers.reconciliation.outcomes import OrderOutcome
 from infra.ops.orders.facts import plain
 from tests.inprocess.functions import CONCILIADOR, RESERVATIONS, STOCK_TABLE
 from tests.inprocess.person import cases, decide

@@ -38,8 +38,8 @@ _INTERRUPTED: Final = "ExecucaoInterrompida"
 
 
 @dataclass(frozen=True)
-class Delivery:
-    """What the decider does to an order."""
+class DecisionRunner:
+    """What the decider does to a case of the order saga."""
 
     orders: Table
     executions: Executions
