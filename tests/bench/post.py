@@ -11,7 +11,7 @@ import io
 import json
 import os
 import time
-from functools import cache, partial
+from functools import partial
 from statistics import median
 from typing import TYPE_CHECKING, Any, Final
 from unittest.mock import patch
@@ -20,6 +20,7 @@ from botocore.awsrequest import AWSResponse
 from botocore.compat import HTTPHeaders
 
 from handlers.common import aws
+from handlers.common.host import Host, running_on
 from infra import ROOT
 from infra.rest_api.openapi import load_app
 
@@ -41,11 +42,7 @@ ENVIRONMENT: Final = {
 
 def measure_post(calls: int = 3_000) -> list[float]:
     """Median milliseconds of processor time of one POST: ours, the two calls alone, and those with our clients."""
-    with (
-        patch.dict(os.environ, ENVIRONMENT),
-        patch.object(aws, "dynamodb", cache(partial(_client, "dynamodb"))),
-        patch.object(aws, "sqs", cache(partial(_client, "sqs"))),
-    ):
+    with patch.dict(os.environ, ENVIRONMENT), running_on(Host(new_client=_client)):
 
         def bare(dynamodb: Any, sqs: Any, event: dict[str, Any], _context: object) -> dict[str, Any]:
             order = json.loads(event["body"])

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import json
 import threading
-from concurrent.futures import ThreadPoolExecutor
-from typing import TYPE_CHECKING, Any, cast
+from typing import TYPE_CHECKING
 
 import pytest
 
+from handlers.common import host
 from handlers.order.status import Status
 from tests.world.api.world import BODY, TOKEN, World, client_error, down, execution_arn
 
@@ -164,8 +164,7 @@ def test_a_row_that_cannot_be_read_fails_the_record(world: World) -> None:
 def test_the_records_of_a_batch_start_concurrently(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     messages = accepted(world, *(f"p-{i}" for i in range(10)))
     # In this world records start one after the other, unless threads are asked for.
-    door: dict[str, Any] = cast("Any", world.app).routes["/pedidos"]["POST"].view_function.__wrapped__.__globals__
-    monkeypatch.setitem(door["Starter"].start_batch.__globals__, "ThreadPoolExecutor", ThreadPoolExecutor)
+    monkeypatch.setattr(host.current(), "in_parallel", host.Host().in_parallel)
     others = threading.Barrier(10)
 
     def wait_for_the_others(call: Call) -> None:
