@@ -17,5 +17,5 @@ config:
   # As many as one machine brings to their ends: each execution that waits costs the emulator three threads.
   cesta:ordersPerSecond: 15
   cesta:pix: true
-  # Short enough to watch a Pix expire. For more time: cesta local --set paymentWaitSeconds=300
-  cesta:paymentWaitSeconds: 20
+  # Long enough to pay by hand on a busy machine. To watch a Pix expire: cesta local --set paymentWaitSeconds=20
+  cesta:paymentWaitSeconds: 300

@@ -99,7 +99,11 @@ def duplicate_execution(bench: Workbench) -> str:
     queue = bench.target.queues["created"]
     for _ in range(REPEATED):
         bench.target.sqs.send_message(QueueUrl=queue, MessageBody=bench.message(order_id))
-    bench.wait("an empty queue of new orders", lambda: bench.queue_is_empty(queue) or None, lambda: "messages")
+    bench.wait(
+        "an empty queue of new orders",
+        lambda: bench.queue_is_empty(queue) or None,
+        lambda: f"{bench.messages_in(queue)} messages",
+    )
     seen = _outcome(bench, order_id, sku, bench.finished(order_id))
     _expect_status(seen, Status.CONFIRMADO)
     _expect_paid(seen)

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import time
 from typing import TYPE_CHECKING
 
+from handlers.common.clock import iso
 from handlers.order.errors import PagamentoExpiradoError
 from infra.acceptance.workbench import AMOUNT_CENTS, INITIAL_STOCK, expect
 from infra.ops.simulated_gateway import play_customer, waiting_order
@@ -32,7 +34,7 @@ def _scenario(bench: Workbench, name: str, token: str, kind: str, does: str | No
     order_id = bench.post(waiting_order(bench.target, bench.order(name, sku, card=token)))
     api = bench.front_door
     action = bench.wait(
-        "acao in GET", lambda: api.get(order_id).body.get("acao"), lambda: bench.row(order_id)["status"], every=0.5
+        "acao in GET", lambda: api.get(order_id).body.get("acao"), lambda: bench.where(order_id), every=0.5
     )
     seen = (action["tipo"], bench.holds_stock(order_id))
     expect(seen == (kind, True), f"the action {kind}, with the stock held", seen)
@@ -40,6 +42,8 @@ def _scenario(bench: Workbench, name: str, token: str, kind: str, does: str | No
         expect(play_customer(bench.target, order_id, does), "a payment that waits", "none")
         hinted = api.hint(order_id).status
         expect(hinted == 202, "202 for the hint", hinted)
+    elif bench.target.is_local:
+        _let_the_deadline_pass(bench, order_id)
     bench.end(order_id)
     expect("expressoEm" not in bench.row(order_id), "no Express run for an order that waits for its customer", "one")
     order, left = api.get(order_id).body, bench.free_units(sku)
@@ -49,3 +53,13 @@ def _scenario(bench: Workbench, name: str, token: str, kind: str, does: str | No
     ended = (order["pago"], order["motivo"], payments, left)
     expect(ended == wanted, f"pago, motivo, payments and stock {wanted}", ended)
     return f"waited with acao {kind} · {order['status']} · payment {payments[0][0]} · stock {INITIAL_STOCK} -> {left}"
+
+
+def _let_the_deadline_pass(bench: Workbench, order_id: str) -> None:
+    """The customer's time is over now. A time short enough to wait for would be too short for those who pay."""
+    bench.target.dynamodb.update_item(
+        TableName=bench.target.tables["orders"],
+        Key={"pedidoId": {"S": order_id}},
+        UpdateExpression="SET pagarAte = :now",
+        ExpressionAttributeValues={":now": {"S": iso(time.time())}},
+    )

@@ -71,7 +71,7 @@ def _run_killed(bench: Workbench, orders: str, stock: str) -> int:
     # -P: the current folder may have an `infra` of its own.
     command = [sys.executable, "-P", "-m", "infra.acceptance.minimal", orders, stock]
     process = subprocess.run(  # noqa: S603 - our own module
-        command, env={**os.environ, **bench.target.environment}, check=False, timeout=60
+        command, env={**os.environ, **bench.target.environment}, check=False, timeout=bench.target.timeout(60)
     )
     return process.returncode
 

@@ -49,4 +49,4 @@ def _outlasts_its_retries(bench: Workbench, order_id: str) -> None:
         attempts = sum(visit.attempts for visit in execution.visits if visit.state == StepName.CHARGE_PAYMENT)
         return attempts > 1 + ORDER_SAGA.times.step_retries or None
 
-    bench.wait(f"{order_id} waiting for the gateway", outlasted, lambda: "too few attempts")
+    bench.wait(f"{order_id} waiting for the gateway", outlasted, lambda: bench.where(order_id))

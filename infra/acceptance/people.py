@@ -47,9 +47,9 @@ def killed_execution(bench: Workbench) -> str:
     sku = bench.stock_sku("12")
     # An Express run cannot be stopped. One lost answer hands the order over before its charge.
     leaving: dict[str, Any] = {"falhas": {StepName.RESERVE_STOCK.value: "depois:1"}} if bench.has_lane else {}
-    order_id = bench.post(bench.order("12", sku, card="tok-timeout-cobrado", **leaving))
-    bench.waiting_in(order_id, StepName.CHARGE_PAYMENT.value)
-    bench.wait("the charge", lambda: bench.facts.held(order_id) or None, lambda: "none")
+    # The gateway stays silent while it holds the money, so the execution is still there when it is stopped.
+    order_id = bench.post(bench.order("12", sku, card="tok-timeout-longo", **leaving))
+    bench.wait(f"money held for {order_id}", lambda: bench.facts.held(order_id) or None, lambda: bench.where(order_id))
     bench.target.sfn.stop_execution(executionArn=bench.target.execution_arn(order_id))
     message = bench.human_message(order_id)
     found = (message.get("origem"), message.get("motivo"))
@@ -76,7 +76,7 @@ def retry(bench: Workbench, order_id: str) -> int:
     written = decide_order(bench.target, order_id, Answer(Choice.RETRY, _WHO, "o gateway voltou", "cesta prove"))
     *_, decision = follow(bench.target, written, seconds=DEADLINE_SECONDS[bench.target.is_local])
     (entry,) = decision.entries
-    expect(entry.progress is Progress.DONE, "an end after the decision", entry)
+    expect(entry.progress is Progress.DONE, "an end after the decision", f"{entry}; {bench.where(order_id)}")
     return entry.execution
 
 

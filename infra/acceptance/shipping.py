@@ -25,7 +25,11 @@ def delivered(bench: Workbench) -> str:
     except sqs.exceptions.QueueDoesNotExist:
         _expect_published(bench, order_id, [EventType.PAID])
         return f"{EventType.PAID} published · shipping not tried: the setting warehouse is off"
-    kind = bench.wait("the order in the warehouse's queue", lambda: _take(bench, url, order_id), lambda: "no message")
+    kind = bench.wait(
+        "the order in the warehouse's queue",
+        lambda: _take(bench, url, order_id),
+        lambda: f"{bench.messages_in(url)} messages of other orders",
+    )
     expect(kind == EventType.PAID, EventType.PAID, kind)
     for state in REPORTED:
         reply = bench.front_door.report_shipment(order_id, {"estado": state, "rastreio": _TRACKING_CODE})
@@ -55,5 +59,5 @@ def _expect_published(bench: Workbench, order_id: str, kinds: list[EventType]) -
     bench.wait(
         "every event published",
         lambda: bench.row(order_id).get("publicados") == len(outbox) or None,
-        lambda: "some still in the outbox",
+        lambda: f"{bench.row(order_id).get('publicados', 0)} of {len(outbox)}",
     )

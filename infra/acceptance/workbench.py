@@ -9,13 +9,18 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
+from botocore.exceptions import BotoCoreError, ClientError
+from urllib3.exceptions import HTTPError
+
 from handlers.common.environment import EXPRESS_LANE
 from handlers.order.orders import Orders, canonical_input
 from handlers.order.status import Status
+from infra.ops.errors import OpsError
 from infra.ops.front_door import FrontDoor
 from infra.ops.inventory.goods import Goods, new_product
 from infra.ops.orders.facts import Facts
 from infra.ops.orders.history import read_execution
+from infra.patience import WAIT_SECONDS
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping
@@ -33,10 +38,11 @@ INITIAL_STOCK = 10
 AMOUNT_CENTS = 14_000
 """Cents of a proof's order."""
 
-DEADLINE_SECONDS = {True: 120.0, False: 3600.0}
+DEADLINE_SECONDS = {True: WAIT_SECONDS, False: 3600.0}
 """How long an end is waited for, by whether the stack is local: on AWS retries really take minutes."""
 
 POLL_SECONDS = {True: 0.1, False: 2.0}
+_LONGEST_PAUSE_SECONDS = 5.0
 
 
 class ProofFailedError(AssertionError):
@@ -157,7 +163,7 @@ class Workbench:
 
     def started(self, order_id: str) -> Execution:
         """Wait until the order's execution exists."""
-        return self.wait(f"the execution of {order_id}", lambda: self.execution(order_id), lambda: "none")
+        return self.wait(f"the execution of {order_id}", lambda: self.execution(order_id), lambda: self.where(order_id))
 
     def end(self, order_id: str) -> Execution:
         """Wait until the order's execution has ended."""
@@ -166,7 +172,7 @@ class Workbench:
             execution = self.execution(order_id)
             return execution if execution is not None and execution.status != "RUNNING" else None
 
-        return self.wait(f"the end of {order_id}", ended, lambda: self._where(order_id))
+        return self.wait(f"the end of {order_id}", ended, lambda: self.where(order_id))
 
     def finished(self, order_id: str) -> Execution | None:
         """Wait until the order's execution has ended. None if the Express lane has sold it without one."""
@@ -178,7 +184,7 @@ class Workbench:
             sold = "expressoEm" in row and row["status"] == Status.CONFIRMADO and "pendenteDesde" not in row
             return (None,) if sold else None
 
-        return self.wait(f"the end of {order_id}", over, lambda: self._where(order_id))[0]
+        return self.wait(f"the end of {order_id}", over, lambda: self.where(order_id))[0]
 
     def sold(self, order_id: str) -> Execution | None:
         """The end of an order that meets no trouble: it has an execution exactly if the stack has no Express lane."""
@@ -195,7 +201,7 @@ class Workbench:
             arrived = execution is not None and execution.visits and execution.visits[-1].state == state
             return execution if arrived else None
 
-        return self.wait(f"{order_id} in {state}", there, lambda: self._where(order_id))
+        return self.wait(f"{order_id} in {state}", there, lambda: self.where(order_id))
 
     def wait(
         self,
@@ -210,23 +216,39 @@ class Workbench:
         limit = DEADLINE_SECONDS[self.target.is_local] if seconds is None else seconds
         pause = POLL_SECONDS[self.target.is_local] if every is None else every
         deadline = time.monotonic() + limit
-        while (found := look()) is None:
-            if time.monotonic() > deadline:
+        while True:
+            began = time.monotonic()
+            try:
+                if (found := look()) is not None:
+                    return found
+            except (BotoCoreError, ClientError, HTTPError, OpsError) as error:
+                raise ProofFailedError(what, f"{type(error).__name__}: {error}") from error
+            if began > deadline:
                 raise ProofFailedError(f"{what} within {limit:g} s", seen())
-            time.sleep(pause)
-        return found
+            # Slow answers mean a busy stack, and looking more often would take the processor from its orders.
+            time.sleep(max(pause, min(2 * (time.monotonic() - began), _LONGEST_PAUSE_SECONDS)))
 
-    def _where(self, order_id: str) -> str:
-        execution = self.execution(order_id)
+    def where(self, order_id: str) -> str:
+        """The order's status, and each state of its execution with its attempts and its error."""
+        row, execution = self.facts.order(order_id), self.execution(order_id)
+        status = "no row" if row is None else row["status"]
         if execution is None:
-            return "no execution"
-        return f"{execution.status}: {' > '.join(execution.states())}"
+            return f"{status} and no execution"
+        visits = (
+            f"{visit.state} (attempts: {visit.attempts}, {visit.error})" if visit.error else visit.state
+            for visit in execution.visits
+        )
+        return f"{status} and an execution that is {execution.status}: {' > '.join(visits)}"
 
     def queue_is_empty(self, url: str) -> bool:
         """Whether no message is visible or in flight. SQS counts are approximate: ask again."""
+        return self.messages_in(url) == 0
+
+    def messages_in(self, url: str) -> int:
+        """How many messages are visible or in flight."""
         counts = ("ApproximateNumberOfMessages", "ApproximateNumberOfMessagesNotVisible")
         attributes = self.target.sqs.get_queue_attributes(QueueUrl=url, AttributeNames=list(counts))["Attributes"]
-        return all(int(attributes[name]) == 0 for name in counts)
+        return sum(int(attributes[name]) for name in counts)
 
     def case(self, order_id: str) -> OrderRow:
         """Wait until the order's row says that it waits for a person."""
@@ -235,7 +257,7 @@ class Workbench:
             row = self.row(order_id)
             return row if "esperaDesde" in row else None
 
-        return self.wait(f"a case of {order_id}", waits, lambda: self._where(order_id))
+        return self.wait(f"a case of {order_id}", waits, lambda: self.where(order_id))
 
     def human_message(self, order_id: str) -> dict[str, Any]:
         """Wait for the order's message in the human queue; it stays there."""
@@ -247,7 +269,7 @@ class Workbench:
             bodies = (json.loads(message.get("Body", "{}")) for message in received.get("Messages", []))
             return next((body for body in bodies if body.get("pedidoId") == order_id), None)
 
-        return self.wait(f"a message about {order_id} in the human queue", find, lambda: self._where(order_id))
+        return self.wait(f"a message about {order_id} in the human queue", find, lambda: self.where(order_id))
 
     def alarm(self, name: str) -> str:
         """State of an alarm."""

@@ -19,6 +19,7 @@ from typing import TYPE_CHECKING, Final, Self, TypeVar
 import psutil
 
 from infra.local.errors import EmbeddedStackError, ProcessDiedError
+from infra.patience import WAIT_SECONDS
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
@@ -43,7 +44,7 @@ def poll_until(
     probe: Callable[[], T | None],
     *,
     awaited: str,
-    seconds: float,
+    seconds: float = WAIT_SECONDS,
     interval: float = 0.05,
     check: Callable[[], None] | None = None,
 ) -> T:

@@ -40,7 +40,6 @@ if TYPE_CHECKING:
 
 DEFAULT_WAIT_SCALE: Final = 0.05
 GATEWAY_PROCESS: Final = "gateway"
-GATEWAY_DEADLINE_SECONDS: Final = 30.0
 # What a call to a dead process raises, depending on the client.
 CONNECTION_ERRORS: Final = (OSError, BotoCoreError, urllib3.exceptions.HTTPError)
 DEATH_NOTICE_SECONDS: Final = 1.0
@@ -174,7 +173,7 @@ class _Builder:
         with self._phase("Python environment of the Lambda workers"):
             worker_python = worker_env.ensure()
         with self._phase("AWS emulator"):
-            aws = start_emulator(guardian, aws_port, iam=iam, time_scale=wait_scale)
+            aws = start_emulator(guardian, aws_port, iam=iam, time_scale=wait_scale, patient=True)
             configure(aws, wait_scale=wait_scale)
         with self._phase("payment gateway"):
             # One for each operation, as on AWS.
@@ -234,6 +233,5 @@ def _start_gateway(guardian: Guardian, port: int, time_scale: float, credentials
     poll_until(
         lambda: True if is_up(url) else None,
         awaited="the payment gateway to answer",
-        seconds=GATEWAY_DEADLINE_SECONDS,
         check=guardian.check,
     )

@@ -17,6 +17,7 @@ from handlers.saga.executions import arn_of_execution, resumption_name
 from handlers.saga.sagas import EXPRESS, MACHINES
 from infra.names import API_STAGE, LOCAL, Names
 from infra.ops.errors import OpsError
+from infra.patience import PATIENCE
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -55,6 +56,10 @@ class DeployedStack:
     def is_local(self) -> bool:
         """Whether it runs on this machine."""
         return self.name == LOCAL
+
+    def timeout(self, seconds: float) -> float:
+        """How long to wait for an answer that takes at most so long on AWS."""
+        return seconds * PATIENCE if self.is_local else seconds
 
     @property
     def names(self) -> Names:

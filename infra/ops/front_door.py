@@ -40,7 +40,8 @@ class FrontDoor:
 
     @cached_property
     def _pool(self) -> urllib3.PoolManager:
-        return urllib3.PoolManager(maxsize=32, retries=False, timeout=urllib3.Timeout(total=_TIMEOUT_SECONDS))
+        timeout = urllib3.Timeout(total=self.target.timeout(_TIMEOUT_SECONDS))
+        return urllib3.PoolManager(maxsize=32, retries=False, timeout=timeout)
 
     def post(self, order: Mapping[str, Any], *, key: str | None = None) -> Reply:
         """``POST /pedidos``; raises `FrontDoorError` when what came back is not JSON."""

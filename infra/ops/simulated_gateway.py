@@ -16,14 +16,17 @@ if TYPE_CHECKING:
 
 def switch_gateway(stack: DeployedStack, *, up: bool) -> None:
     """Take the whole gateway down, or bring it back. It keeps its books."""
-    answer = urllib3.request("POST", f"{stack.gateway}/_simulator/{'up' if up else 'down'}", timeout=20)
+    answer = urllib3.request("POST", f"{stack.gateway}/_simulator/{'up' if up else 'down'}", timeout=stack.timeout(20))
     if answer.status != 200:
         raise OpsError(f"{stack.gateway} answered {answer.status}. Only the simulated gateway can be switched.")
 
 
 def is_switched_off(stack: DeployedStack) -> bool:
     """Whether somebody took it down."""
-    return urllib3.request("GET", f"{stack.gateway}/_simulator/health", timeout=20).json()["status"] == "down"
+    return (
+        urllib3.request("GET", f"{stack.gateway}/_simulator/health", timeout=stack.timeout(20)).json()["status"]
+        == "down"
+    )
 
 
 def waiting_order(stack: DeployedStack, order: Mapping[str, Any]) -> dict[str, Any]:
@@ -41,7 +44,7 @@ def waiting_order(stack: DeployedStack, order: Mapping[str, Any]) -> dict[str, A
 def play_customer(stack: DeployedStack, order_id: str, action: str) -> bool:
     """``pay``, ``authenticate`` or ``fail``. False if the order's payment does not wait for that."""
     asked = {"order": order_id, "action": action}
-    answer = urllib3.request("POST", f"{stack.gateway}/_simulator/customer", json=asked, timeout=20)
+    answer = urllib3.request("POST", f"{stack.gateway}/_simulator/customer", json=asked, timeout=stack.timeout(20))
     if answer.status not in (200, 409):
         raise OpsError(f"{stack.gateway} answered {answer.status}. Only the simulated gateway plays a customer.")
     return answer.status == 200

@@ -16,9 +16,11 @@ from botocore.config import Config
 
 from handlers.common.environment import GATEWAY_TIME_SCALE, TIME_SCALE
 from infra.local.aws.launcher import EXPRESS_PATH, RETURN_VALUES_PATH, WORKERS_PATH
+from infra.local.aws.patient import PATIENCE_VARIABLE
 from infra.local.aws.strict import refuse_what_aws_refuses
 from infra.local.errors import EmbeddedStackError
 from infra.local.processes import LOOPBACK, child_environment, poll_until
+from infra.patience import PATIENCE, WAIT_SECONDS
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -39,7 +41,6 @@ if TYPE_CHECKING:
     from infra.local.processes import Guardian
 
 PROCESS_NAME: Final = "emulator"
-START_DEADLINE_SECONDS: Final = 30.0
 # The user's own AWS profile and files have no effect here, even if they are broken. Each entry is botocore's (name in
 # the config file, environment variable, default, conversion).
 NO_USER_SETTINGS: Final = {
@@ -116,14 +117,17 @@ class AwsLocal:
             aws_access_key_id=self.access_key,
             aws_secret_access_key=self.secret_key,
             # An empty mapping, unlike None, keeps HTTP_PROXY out.
-            config=Config(proxies={}, max_pool_connections=32, connect_timeout=5, read_timeout=60),
+            config=Config(proxies={}, max_pool_connections=32, connect_timeout=WAIT_SECONDS, read_timeout=WAIT_SECONDS),
         )
 
 
-def environment(*, port: int, run_dir: Path, iam: bool = False, time_scale: float = 1) -> dict[str, str]:
+def environment(
+    *, port: int, run_dir: Path, iam: bool = False, time_scale: float = 1, patient: bool = False
+) -> dict[str, str]:
     """The emulator's environment; its Lambda workers get it too. Functions multiply long waits by `time_scale`.
 
     With `iam`, functions run as their roles, and the emulator refuses what the caller's policies do not allow.
+    With `patient`, time-outs are longer than on AWS and retry intervals have a floor (`patient.py`).
     """
     return child_environment(run_dir) | {
         "GATEWAY_PORT": str(port),
@@ -137,20 +141,23 @@ def environment(*, port: int, run_dir: Path, iam: bool = False, time_scale: floa
         "LOG_LEVEL": "WARNING",
         "AUTH": "true" if iam else "false",
         TIME_SCALE: str(time_scale),
-        # The simulated gateway answers in milliseconds; what hangs on purpose need not hang for long.
+        PATIENCE_VARIABLE: str(PATIENCE if patient else 1),
+        # The simulated gateway answers in milliseconds, so a function need not ask a busy one again for long.
         GATEWAY_TIME_SCALE: "0.4",
     }
 
 
-def start_emulator(guardian: Guardian, port: int, *, iam: bool = False, time_scale: float = 1) -> AwsLocal:
+def start_emulator(
+    guardian: Guardian, port: int, *, iam: bool = False, time_scale: float = 1, patient: bool = False
+) -> AwsLocal:
     """Start the emulator and return when it answers."""
     argv = [sys.executable, "-m", "infra.local.aws.launcher"]
-    guardian.start(PROCESS_NAME, argv, environment(port=port, run_dir=guardian.run_dir, iam=iam, time_scale=time_scale))
+    variables = environment(port=port, run_dir=guardian.run_dir, iam=iam, time_scale=time_scale, patient=patient)
+    guardian.start(PROCESS_NAME, argv, variables)
     aws = AwsLocal(endpoint=f"http://{LOOPBACK}:{port}")
     poll_until(
         lambda: True if is_up(f"{aws.endpoint}/_ministack/health") else None,
         awaited="the AWS emulator to answer",
-        seconds=START_DEADLINE_SECONDS,
         check=guardian.check,
     )
     return aws
@@ -159,7 +166,7 @@ def start_emulator(guardian: Guardian, port: int, *, iam: bool = False, time_sca
 def is_up(url: str) -> bool:
     """Whether a GET on the URL answers 200 now."""
     try:
-        return urllib3.request("GET", url, timeout=2.0, retries=False).status == 200
+        return urllib3.request("GET", url, timeout=2.0 * PATIENCE, retries=False).status == 200
     except urllib3.exceptions.HTTPError:
         return False
 
@@ -168,7 +175,7 @@ def configure(aws: AwsLocal, *, wait_scale: float) -> None:
     """Scale Step Functions' Wait states and retry intervals: 1 is real time, 0.05 twenty times as fast."""
     key = "stepfunctions._SFN_WAIT_SCALE"
     answer = urllib3.request(
-        "POST", f"{aws.endpoint}/_ministack/config", json={key: str(wait_scale)}, timeout=10.0, retries=False
+        "POST", f"{aws.endpoint}/_ministack/config", json={key: str(wait_scale)}, timeout=WAIT_SECONDS, retries=False
     )
     applied: Mapping[str, object] = answer.json().get("applied", {})
     if applied.get(key) != wait_scale:
@@ -199,4 +206,4 @@ def time_out_express_run(aws: AwsLocal) -> bool:
 
 
 def _switch(aws: AwsLocal, path: str) -> bool:
-    return urllib3.request("POST", f"{aws.endpoint}{path}", timeout=10.0, retries=False).status == 204
+    return urllib3.request("POST", f"{aws.endpoint}{path}", timeout=WAIT_SECONDS, retries=False).status == 204

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
 EXPRESS_LIMIT_SECONDS: Final = 300.0
-"""Real seconds, like a task's timeout: functions are no faster on a stack whose waits are."""
+"""Stretched like a task's timeout, and never scaled: functions are no faster on a stack whose waits are."""
 SECOND_RUN_DELAYS: Final = (0.0, 0.0, 0.1, 0.3, 1.0, 3.0, 10.0)
 """Seconds after the first: in step with it, behind it, beside the Standard machine, or after everything."""
 run_twice: Final = threading.Event()
@@ -62,7 +62,7 @@ def _is_express(stepfunctions: Any, request: Mapping[str, Any]) -> bool:
     return stepfunctions._state_machines.get(request.get("stateMachineArn"), request).get("type") == "EXPRESS"
 
 
-def run_express(stepfunctions: Any, cloudwatch: Any, logs: Any) -> None:
+def run_express(stepfunctions: Any, cloudwatch: Any, logs: Any, patience: float) -> None:
     """Run an Express machine as AWS does: again for a repeated name, five minutes at most, and without status events.
 
     All that a run leaves is its metrics and its errors in the machine's log.
@@ -88,7 +88,7 @@ def run_express(stepfunctions: Any, cloudwatch: Any, logs: Any) -> None:
         time.sleep(delay)
         began = time.monotonic()
         stepfunctions._executions[arn] = run
-        _in_background(stepfunctions._run_execution, arn).join(EXPRESS_LIMIT_SECONDS)
+        _in_background(stepfunctions._run_execution, arn).join(EXPRESS_LIMIT_SECONDS * patience)
         if run["status"] in {"RUNNING", "TIMED_OUT"}:
             run["status"] = "TIMED_OUT"  # the emulator enters no further state
             stepfunctions._add_event(run, "ExecutionTimedOut")

@@ -1,7 +1,7 @@
 """The emulator's process: `python -m infra.local.aws.launcher` starts ministack with our patches.
 
-All patches are in this file and in `express.py`. They are for one version of ministack, which is checked, and a test
-fails once ministack no longer needs one of them (`tests/stack/local/test_emulator_patches.py`).
+All patches are here, in `express.py` and in `patient.py`. They are for one version of ministack, which is checked. A
+test fails once ministack no longer needs one of them (`tests/stack/local/test_emulator_patches.py`).
 
 Without them, 100 orders posted 8 at a time took up to 10.7 s each, started 106 processes, and 46 ended with a person.
 With them, all ended by themselves in 4 s, with 13 processes.
@@ -10,6 +10,7 @@ With them, all ended by themselves in 4 s, with 13 processes.
 from __future__ import annotations
 
 import json
+import os
 import re
 import sys
 import threading
@@ -19,7 +20,7 @@ from importlib.metadata import version
 from itertools import product
 from typing import TYPE_CHECKING, Any, Final, cast
 
-from infra.local.aws import express
+from infra.local.aws import express, patient
 from infra.local.errors import EmbeddedStackError
 from infra.local.web_pages import REFUSAL, ProgramsOnly, is_for_loopback, is_from_browser
 from infra.other_users import check_support, is_own_connection
@@ -471,7 +472,12 @@ def apply_patches() -> None:
     tell_own_definition(stepfunctions)
     start_each_name_once(stepfunctions)
     express.refuse_what_express_lacks(stepfunctions)
-    express.run_express(stepfunctions, cloudwatch, cloudwatch_logs)
+    patience = float(os.environ.get(patient.PATIENCE_VARIABLE, "1"))
+    express.run_express(stepfunctions, cloudwatch, cloudwatch_logs, patience)
+    patient.stretch_functions(lambda_runtime, patience)
+    patient.stretch_tasks(stepfunctions, patience)
+    if patience > 1:
+        patient.floor_waits(stepfunctions)
 
 
 def main() -> None:

@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 
 CACHE_DIR: Final = CACHE
-_RUNTIME_CLIENT: Final = Path(__file__).with_name("runtime_client.py")
+_MODULES: Final = tuple(Path(__file__).with_name(name) for name in ("runtime_client.py", "patient_sockets.py"))
 # The first two are what we want, the others are what these need. All are pinned, so an environment never changes.
 REQUIREMENTS: Final = (
     "boto3==1.43.106",
@@ -53,7 +53,8 @@ def ensure(cache_dir: Path = CACHE_DIR) -> Path:
 def _fingerprint() -> str:
     """Changes with its content and the interpreter."""
     interpreter = (os.path.realpath(sys.executable), sys.version, platform.platform())
-    return hashlib.sha256(repr((REQUIREMENTS, _RUNTIME_CLIENT.read_bytes(), interpreter)).encode()).hexdigest()[:16]
+    modules = [module.read_bytes() for module in _MODULES]
+    return hashlib.sha256(repr((REQUIREMENTS, modules, interpreter)).encode()).hexdigest()[:16]
 
 
 def _build_once(home: Path) -> None:
@@ -66,7 +67,10 @@ def _build_once(home: Path) -> None:
         shutil.rmtree(partial, ignore_errors=True)
         _uv("venv", "--relocatable", "--python", sys.executable, str(partial))
         _uv("pip", "install", "--no-deps", "--python", str(partial / "bin" / "python"), *REQUIREMENTS)
-        shutil.copy(_RUNTIME_CLIENT, next(partial.glob("lib/*/site-packages")))
+        packages = next(partial.glob("lib/*/site-packages"))
+        for module in _MODULES:
+            shutil.copy(module, packages)
+        (packages / "patient_sockets.pth").write_text("import patient_sockets\n")
         partial.rename(home)
 
 

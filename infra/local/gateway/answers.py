@@ -17,6 +17,7 @@ class Answer:
     body: Mapping[str, object]
     seconds: float = 0  # until it is sent
     lost: bool = False  # then the connection closes without it
+    while_held: str = ""  # a payment: the seconds end early once it holds no money
     replayed: bool = False  # it is the first answer to this idempotency key, sent again
     request_id: str = field(default="", compare=False)
 

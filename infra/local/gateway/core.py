@@ -17,6 +17,7 @@ from infra.local.gateway import customer, parameters
 from infra.local.gateway.answers import BROKEN, UNAVAILABLE, Answer, RefusedError, no_such
 from infra.local.gateway.keys import IdempotencyKeys
 from infra.local.gateway.payments import (
+    HOLD_SECONDS,
     Payment,
     Refund,
     at,
@@ -149,6 +150,8 @@ class Gateway:
         answer = self._keys.once(key, request, self._now(), lambda: self._do(endpoint, object_id, given, trouble))
         if trouble is Trouble.UNANSWERED:
             return replace(answer, seconds=SILENCE_SECONDS * self._scale, lost=True)
+        if trouble is Trouble.HANGS:
+            return replace(answer, seconds=HOLD_SECONDS, lost=True, while_held=object_id)
         return answer
 
     def _trouble(self, endpoint: str, payment_id: str) -> Trouble | None:

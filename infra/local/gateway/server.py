@@ -116,7 +116,7 @@ class _Request(ProgramsOnly):
             answer = self._route()
         except RefusedError as refused:
             answer = refused.answer
-        if self._client_stays(answer.seconds) and not answer.lost:
+        if self._client_stays(answer) and not answer.lost:
             self._send(answer)
         else:
             self.close_connection = True
@@ -196,10 +196,12 @@ class _Request(ProgramsOnly):
         self.end_headers()
         self.wfile.write(body)
 
-    def _client_stays(self, seconds: float) -> bool:
-        """Wait so long; False as soon as the client has left."""
-        deadline = time.monotonic() + seconds
+    def _client_stays(self, answer: Answer) -> bool:
+        """Wait until the answer is due; False as soon as the client has left."""
+        deadline = time.monotonic() + answer.seconds
         while (left := deadline - time.monotonic()) > 0:
+            if answer.while_held and self._gateway.payment(answer.while_held).status != "requires_capture":
+                break
             if self._client_left(min(left, POLL_SECONDS)):
                 return False
         return True

@@ -35,6 +35,7 @@ class Trouble(Enum):
     UNAVAILABLE = auto()  # 503 before anything begins; not saved, so the same key may work next time
     IGNORED = auto()  # nothing is done and nobody answers
     UNANSWERED = auto()  # done, but the answer is lost
+    HANGS = auto()  # done, and the connection stays silent for as long as the money is held
     ERROR_BEFORE = auto()  # 500 and nothing done; saved, so the same key answers 500 again
     ERROR_AFTER = auto()  # done, then 500; saved
     ERROR_LATE = auto()  # 500, saved; the refund appears a minute later
@@ -106,6 +107,7 @@ TOKENS: Final[Mapping[str, Behaviour]] = {
     "tok-indisponivel": Behaviour(trouble=Trouble.UNAVAILABLE),
     "tok-timeout-sem-cobrar": Behaviour(trouble=Trouble.IGNORED),
     "tok-timeout-cobrado": Behaviour(trouble=Trouble.UNANSWERED),
+    "tok-timeout-longo": Behaviour(trouble=Trouble.HANGS, times=1),
     "tok-500-sem-cobrar": Behaviour(trouble=Trouble.ERROR_BEFORE, times=1),
     "tok-500-cobrado": Behaviour(trouble=Trouble.ERROR_AFTER, times=1),
     # The bank decides later.

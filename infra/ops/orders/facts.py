@@ -71,7 +71,7 @@ class Facts:
 
     @cached_property
     def _http(self) -> urllib3.PoolManager:
-        return urllib3.PoolManager(retries=False, timeout=urllib3.Timeout(total=10.0))
+        return urllib3.PoolManager(retries=False, timeout=urllib3.Timeout(total=self.target.timeout(10)))
 
     def order(self, order_id: str) -> OrderRow | None:
         """The order's row without the card token, or None."""

@@ -90,7 +90,8 @@ def main(orders: int, per_second: float, seed: int, designs: Sequence[str], *, s
 
 def _run(design: type[System], plan: Plan) -> Column:
     made = f"{plan.per_second:g} orders a second, {_made()}"
-    overrides = {"cesta:expressLane": "true"} if design.lane else {}
+    # Some customers walk away, and the campaign ends only after their deadline.
+    overrides = {"cesta:paymentWaitSeconds": "20"} | ({"cesta:expressLane": "true"} if design.lane else {})
     with EmbeddedStack.start(time_scale=WAIT_SCALE, iam=True, overrides=overrides) as stack:
         allow_more_workers(stack.aws)
         proxy = FaultProxy.start(stack, plan.seed)

@@ -11,6 +11,7 @@ import urllib3
 
 from infra.local.aws.emulator import is_up
 from infra.local.processes import LOOPBACK, choose_port, poll_until
+from infra.patience import WAIT_SECONDS
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -59,7 +60,6 @@ class FaultProxy:
         poll_until(
             lambda: True if is_up(f"{proxy.url}/_microburst/health") else None,
             awaited="the fault proxy",
-            seconds=30,
             check=stack.check,
         )
         return proxy
@@ -75,4 +75,6 @@ class FaultProxy:
         return dict(zip(RULES, struck, strict=True))
 
     def _call(self, method: str, rules: list[Mapping[str, Any]] | None = None) -> Any:
-        return urllib3.request(method, f"{self.url}/_microburst/rules", json=rules, timeout=10.0, retries=False).json()
+        return urllib3.request(
+            method, f"{self.url}/_microburst/rules", json=rules, timeout=WAIT_SECONDS, retries=False
+        ).json()
