@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from sagaproof.asl import Definition
     from sagaproof.checks.findings import Finding, Kind
     from sagaproof.prover.effects import Effects
-    from sagaproof.prover.explorer import Exploration
+    from sagaproof.prover.exploration import Exploration
 
 _UNCOUNTABLE: Final = ("SG210", "SG213")
 """Retriers whose attempts or errors nobody can count."""

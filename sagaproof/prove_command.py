@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
     from sagaproof.asl import Definition
     from sagaproof.prover.effects import Effects, StateEffect
-    from sagaproof.prover.explorer import Exploration
+    from sagaproof.prover.exploration import Exploration
     from sagaproof.prover.story import Counterexample
 
 HELP: Final = "prove that no failure loses money, stock or seats, or show how one does"

@@ -17,6 +17,7 @@ from sagaproof.prover.draft import at_stake
 from sagaproof.prover.dynamics import Dynamics, Move
 from sagaproof.prover.effects import CompensationEffect, Effects, NoticeEffect
 from sagaproof.prover.effects_file import read_effects
+from sagaproof.prover.exploration import Exploration
 from sagaproof.prover.local_rules import local_faults
 from sagaproof.prover.maps import map_questions
 from sagaproof.prover.mending import Mender
@@ -32,29 +33,6 @@ if TYPE_CHECKING:
     from sagaproof.asl import Definition
     from sagaproof.prover.questions import Question
     from sagaproof.prover.world import World
-
-
-@dataclass(frozen=True)
-class Exploration:
-    """What was found."""
-
-    proved: bool  # no rule is broken on any path, and no question is open
-    paths: int  # different ways through the machine, cut where a person answers; 0 when not proved
-    states: int  # of the world, reached
-    counterexamples: tuple[Counterexample, ...] = ()  # the shortest of each kind, the worst kind first
-    advice: tuple[str, ...] = ()  # what loses nothing, and would be better otherwise
-    questions: tuple[Question, ...] = ()  # what the user must settle before it can be proved
-    assumptions: tuple[str, ...] = ()  # what was taken for granted
-
-    @property
-    def verdict(self) -> str:
-        """One of "proved", "can lose" and "undecided"."""
-        return "proved" if self.proved else "can lose" if self.counterexamples else "undecided"
-
-    @property
-    def counterexample(self) -> Counterexample | None:
-        """The worst, if any."""
-        return self.counterexamples[0] if self.counterexamples else None
 
 
 def prove(definition: Definition | str, effects: Effects | Mapping[str, object] | str | None = None) -> Exploration:

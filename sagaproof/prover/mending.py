@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
     from sagaproof.asl import Definition, State
     from sagaproof.prover.effects import Effects, StateEffect
-    from sagaproof.prover.explorer import Exploration
+    from sagaproof.prover.exploration import Exploration
     from sagaproof.prover.story import Counterexample
 
 _TEAM: Final = "a message to your team, who then undo it by hand"
