@@ -1,0 +1,58 @@
+"""Every module that release 1.0.0 had under handlers.domain and directly in infra.ops can still be imported."""
+
+from importlib import import_module
+
+import pytest
+
+from handlers.domain import NEW_PATHS, wiring
+from handlers.order.errors import GatewayIndisponivelError
+from handlers.order.gateway import Payment, PaymentState
+from handlers.wiring import payments, repositories
+
+DOMAIN = """
+    aws basket cards cases claim clock credentials environment errors event executions failures faults first_release
+    gateway gateways json_text ledger listing metrics orders outbox paid payments redaction reservations runtime sagas
+    sale settings shipment sku status stock stripe stripe_answers table transaction waiting
+"""
+OPS = """
+    accounts alarms_view audit case_decisions case_list deployed_saga describe facts gateway_pulse goods history
+    human_queue leftovers money order render stock_view tell timeline way way_taken words
+"""
+
+
+@pytest.mark.parametrize("name", DOMAIN.split())
+def test_an_old_path_gives_the_very_module_so_that_a_shops_patches_still_work(name):
+    assert import_module(f"handlers.domain.{name}") is import_module(NEW_PATHS[name])
+
+
+def test_the_old_wiring_has_the_objects_of_the_new():
+    assert wiring.ADAPTERS is payments.ADAPTERS
+    assert wiring.Adapter is payments.Adapter
+    assert wiring.orders is repositories.orders
+
+
+@pytest.mark.parametrize("name", OPS.split())
+def test_an_old_path_of_the_operators_code_leads_to_its_package(name):
+    assert import_module(f"infra.ops.{name}").__name__.count(".") == 3
+
+
+def test_a_path_that_never_was_is_still_an_error():
+    with pytest.raises(ModuleNotFoundError):
+        import_module("handlers.domain.row")
+
+
+@pytest.mark.parametrize(
+    ("text", "given", "status"),
+    [
+        ("HTTP 503", None, 503),
+        ("HTTP 403: wrong key", None, 403),
+        ("HTTP 5xx", None, 500),
+        ("the bank's link answered HTTP 502", None, 502),
+        ("no answer", None, 0),
+        ("indisponível", 503, 503),
+        ("HTTP 503 from its proxy", 401, 401),
+    ],
+)
+def test_an_adapter_that_gives_no_status_is_understood_by_its_text(text, given, status):
+    assert Payment(PaymentState.PREPARED, 1, problem=text, http_status=given).failed_with == status
+    assert GatewayIndisponivelError("p-1", operation="cobranca", detail=text, http_status=given).http_status == status
