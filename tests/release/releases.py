@@ -11,7 +11,7 @@ from infra import ROOT
 from infra.names import LOCAL
 
 if TYPE_CHECKING:
-    from tests.release.conftest import Terminal
+    from tests.release.terminal import Terminal
 
 _RUNTIME: Final = "handlers/saga/runtime.py"
 _WORK: Final = "            result = work(parsed)\n"
@@ -26,7 +26,7 @@ def begin(terminal: Terminal) -> None:
     """The project in a repository. Its steps say in each answer which release they are of."""
     terminal.edit(_RUNTIME, _WORK, _MARKED)
     (terminal.project / ".venv").symlink_to(sys.prefix)
-    (terminal.project / ".gitignore").write_text(".venv\n.cesta\n")
+    (terminal.project / ".gitignore").write_text(".venv\n.cesta\n__pycache__\n")
     git(terminal, "init", "--initial-branch", "main")
 
 
@@ -35,7 +35,7 @@ def git(terminal: Terminal, *arguments: str) -> str:
 
 
 def keep(terminal: Terminal, *, fails: bool = False) -> str:
-    return terminal.run(sys.executable, "-m", "infra.cli", "saga", "keep", fails=fails)
+    return terminal.cesta("saga", "keep", fails=fails)
 
 
 def release(terminal: Terminal, name: str) -> None:

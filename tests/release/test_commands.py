@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 from dataclasses import replace
 from pathlib import Path
@@ -18,7 +19,7 @@ from infra.names import LOCAL, PROJECT, Names
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from tests.release.conftest import Terminal
+    from tests.release.terminal import Terminal
 
 
 NAMES: Final = Names(LOCAL)
@@ -149,6 +150,19 @@ def test_a_stack_with_data_is_not_destroyed_until_it_is_disposable(terminal: Ter
     terminal.up()
     terminal.pulumi("destroy", "--yes", "--skip-preview")
     assert names_on_aws(terminal) == {"tables": [], "functions": [], "queues": [], "machines": []}
+    # A table that outlived its stack is a leftover.
+    aws = terminal.stack.aws
+    key = {"AttributeName": "sku"}
+    aws.client("dynamodb").create_table(
+        TableName=NAMES.stock_table,
+        KeySchema=[{**key, "KeyType": "HASH"}],
+        AttributeDefinitions=[{**key, "AttributeType": "S"}],
+        BillingMode="PAY_PER_REQUEST",
+    )
+    delete = f"aws dynamodb delete-table --table-name {NAMES.stock_table}"
+    left = json.loads(terminal.cesta("leftovers", "--json"))
+    assert {"kind": "table", "name": NAMES.stock_table, "delete": delete} in left["leftovers"]
+    aws.client("dynamodb").delete_table(TableName=NAMES.stock_table)
     terminal.up()
     assert names_on_aws(terminal) == before
     assert order(terminal, "after-destroy") == "CONFIRMADO"

@@ -4,7 +4,6 @@ import json
 import subprocess
 import sys
 from dataclasses import replace
-from unittest.mock import patch
 
 import pytest
 import yaml
@@ -19,7 +18,7 @@ from infra.local.running import embedded
 from infra.local.seed import seed_parameters
 from infra.ops.orders.facts import plain
 from tests.kit.markdown import blocks, commands_of
-from tests.tools.required import missing
+from tests.release.terminal import check_out, open_terminal
 
 RELEASE = "7252e86"
 NOT_CONFIRMED = {"falhas": {"ConfirmarPedido": "antes"}}
@@ -33,22 +32,19 @@ WHO = ("--by", "ana", "--why", "refunded at the old gateway")
 
 
 @pytest.fixture
-def today(request):
-    with patch.multiple("infra.local.stack", _load_program=lambda: lambda: None, seed=lambda *_: None):
-        return request.getfixturevalue("terminal")
+def today(tmp_path):
+    with open_terminal(tmp_path, deployed=False) as terminal:
+        yield terminal
 
 
 @pytest.fixture
 def old(today, tmp_path):
     """A terminal in the release's tree, which is deployed, with its own gateway."""
-    archive = subprocess.run(["git", "archive", RELEASE], cwd=ROOT, capture_output=True)
-    if archive.returncode:
-        missing(f"commit {RELEASE} (git fetch --unshallow)")
-    subprocess.run(["tar", "-x"], cwd=tmp_path, input=archive.stdout, check=True)
-    settings = tmp_path / "Pulumi.local.yaml"
-    environment = {**today.environment, "PYTHONPATH": str(tmp_path), "PULUMI_OPTION_CONFIG_FILE": str(settings)}
+    tree = check_out(RELEASE, tmp_path / "release")
+    settings = tree / "Pulumi.local.yaml"
+    environment = {**today.environment, "PYTHONPATH": str(tree), "PULUMI_OPTION_CONFIG_FILE": str(settings)}
     serve = [sys.executable, "-m", "infra.local.simulator", "--porta", "0"]
-    with subprocess.Popen(serve, cwd=tmp_path, env=environment, stdout=subprocess.PIPE) as gateway:
+    with subprocess.Popen(serve, cwd=tree, env=environment, stdout=subprocess.PIPE) as gateway:
         try:
             config = yaml.safe_load(settings.read_text())["config"]
             config |= {key: value for key, value in today.stack.config.items() if key.startswith("aws:")}
@@ -57,7 +53,7 @@ def old(today, tmp_path):
             keys = {f"/cesta-local/gateway/{operation}": "any" for operation in ("cobranca", "estorno", "consulta")}
             seed_parameters(today.stack.aws, keys)
             enforce_return_values(today.stack.aws, enforced=False)
-            old = replace(today, project=tmp_path, environment=environment)
+            old = replace(today, project=tree, environment=environment)
             old.up()
             yield old
         finally:

@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -28,7 +29,7 @@ def run(*typed, code=0, **options):
 
 
 class Installation:
-    """One environment serves both sources in turn, so the dependencies are installed and compiled once."""
+    """An environment of its own, and an empty folder to type in."""
 
     def __init__(self, home):
         run(UV, "venv", "--python", sys.executable, home / "venv")
@@ -76,36 +77,24 @@ def repository(tmp_path_factory):
 
 
 @pytest.fixture(scope="module")
-def environment(tmp_path_factory):
-    return Installation(tmp_path_factory.mktemp("installed"))
-
-
-@pytest.fixture(scope="module", params=["wheel", "git"])
-def installed(request, environment, repository):
-    source = f"git+{repository.as_uri()}"
-    if request.param == "wheel":
-        run(UV, "build", repository)  # by way of a source distribution
-        (source,) = repository.glob("dist/*.whl")
-    python = ("--python", environment.bin / "python")
-    run(UV, "pip", "install", *python, "--constraint", ROOT / "requirements.lock", source)
+def installed(tmp_path_factory, repository):
+    """From the wheel. A git URL installs the same files, so they are run only once."""
+    environment = Installation(tmp_path_factory.mktemp("installed"))
+    run(UV, "build", repository)  # by way of a source distribution
+    (wheel,) = repository.glob("dist/*.whl")
+    run(UV, "pip", "install", "--python", environment.bin / "python", "--constraint", ROOT / "requirements.lock", wheel)
     before = environment.files()
-    environment.source = request.param
     yield environment
-    after = environment.files()
-    run(UV, "pip", "uninstall", *python, "cesta")
-    assert after == before, "something was written into site-packages"
+    assert environment.files() == before, "something was written into site-packages"
     assert not list(environment.folder.iterdir())
 
 
 @pytest.fixture
 def like_macos(installed):
-    """Python has no netlink there, and AWS's runtime client no compiled module. The wheel stays as on Linux.
+    """Python has no netlink there, and AWS's runtime client no compiled module.
 
     Not for all scenarios at once: on Linux, psutil reads every socket of the machine for each process that it asks.
     """
-    if installed.source == "wheel":
-        yield
-        return
     installed.type("python", "-c", "from infra.local.aws.worker_env import ensure; ensure()")
     compiled = list(installed.cache.glob("cesta/*/worker-*/lib/*/site-packages/runtime_client.*.so"))
     assert compiled or sys.platform != "linux"
@@ -126,6 +115,19 @@ def test_it_is_whole_and_says_its_version(installed, repository):
     assert installed.type("cesta", "--version") == f"cesta {version}\n"
     assert installed.type("sagaproof", "--version") == f"sagaproof {sagaproof.__version__}\n"
     assert "in a checkout" in installed.type("cesta", "saga", "keep", code=2)
+
+
+def test_a_git_url_installs_the_same_as_the_wheel(installed, repository, tmp_path):
+    def contents(site):
+        """Our files with their hashes, but for those that say where they came from and where Python is."""
+        (record,) = site.glob("cesta-*.dist-info/RECORD")
+        of_the_place = re.compile(r"(\.\./)*bin/|cesta-.*\.dist-info/(direct_url|uv_\w+)\.json")
+        return {line for line in record.read_text().splitlines() if not of_the_place.match(line)}
+
+    target = ("--python", installed.bin / "python", "--target", tmp_path)
+    run(UV, "pip", "install", *target, "--no-deps", f"git+{repository.as_uri()}")
+    assert contents(tmp_path) == contents(installed.site)
+    assert any(line.startswith("infra/program.py,sha256=") for line in contents(tmp_path))
 
 
 def test_every_acceptance_scenario_passes(installed):

@@ -1,11 +1,11 @@
-"""A shop that stays open while it is deployed: customers order, and orders are parked in every kind of place."""
+"""Orders on a stack that is being deployed: new ones keep arriving, and others are parked in every kind of place."""
 
 from __future__ import annotations
 
 import json
 import threading
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Final
 from unittest.mock import patch
@@ -16,7 +16,8 @@ from infra.acceptance.workbench import ProofFailedError
 from infra.cli import main
 from infra.local.aws.resources import Resource
 from infra.ops.health.deployed_saga import attempts_to_undo
-from tests.kit.books import Books, deployed, wait_until_settled
+from infra.ops.simulated_gateway import switch_gateway, waiting_order
+from tests.kit.books import Books, deployed, violations, wait_until_settled
 from tests.kit.iam import Request, allowed_by
 from tests.policies.requests import as_iam_sees
 
@@ -30,7 +31,7 @@ CONFIRMED, UNDONE = "CONFIRMADO", "FALHOU_COMPENSADO"
 _NOT_CONFIRMED: Final = {"ConfirmarPedido": "antes"}
 
 
-class Shop:
+class Traffic:
     """Orders go by short names. ``ends`` says how each must end."""
 
     def __init__(self, bench: Workbench) -> None:
@@ -41,14 +42,14 @@ class Shop:
     def id(self, name: str) -> str:
         return self.bench.order(name, self.sku)["pedidoId"]
 
-    def _until(self, what: str, holds: Callable[[], object]) -> None:
+    def until(self, what: str, holds: Callable[[], object]) -> None:
         self.bench.wait(what, lambda: holds() or None, lambda: "that it did not happen", seconds=300, every=0.5)
 
-    def _place(self, name: str, ends: str, **order: Any) -> str:
+    def place(self, name: str, ends: str, **order: Any) -> str:
         self.ends[name] = ends
-        body = self.bench.order(name, self.sku, **order)
+        body = waiting_order(self.bench.target, self.bench.order(name, self.sku, **order))
         # The emulator ends a function's processes when its code changes, so a customer may have to try again.
-        self._until(f"{name} to be accepted", lambda: self.bench.front_door.post(body).status in (200, 202))
+        self.until(f"{name} to be accepted", lambda: self.bench.front_door.post(body).status in (200, 202))
         return self.id(name)
 
     # --- Places ---
@@ -64,37 +65,55 @@ class Shop:
             self._inside_a_charge(name, UNDONE)
             self.bench.target.sfn.stop_execution(executionArn=self.bench.target.execution_arn(order))
         elif name.startswith("held-"):
-            self._place(
+            self.place(
                 name, UNDONE, card=f"tok-estorno-lento-{attempts_to_undo(self.bench.target)}", falhas=_NOT_CONFIRMED
             )
         else:
-            self._place(name, CONFIRMED)
-        self._until(f"{name} to wait for a person", lambda: "esperaDesde" in self.bench.row(order))
+            self.place(name, CONFIRMED)
+        self.until(f"{name} to wait for a person", lambda: "esperaDesde" in self.bench.row(order))
 
     def _inside_a_charge(self, name: str, ends: str) -> None:
-        order = self._place(name, ends, card="tok-timeout-cobrado")
-        self._until(f"the charge of {name}", lambda: self.bench.facts.held(order))
+        order = self.place(name, ends, card="tok-timeout-cobrado")
+        self.until(f"the charge of {name}", lambda: self.bench.facts.held(order))
 
     def _between_retries(self, name: str) -> None:
         # Some attempts are to spare: the emulator ends a call that meets the next deployment.
         faults = _NOT_CONFIRMED | {"EstornarPagamento": f"antes:{attempts_to_undo(self.bench.target) - 3}"}
-        order = self._place(name, UNDONE, falhas=faults)
-        self._until(f"a refund of {name}", lambda: self.bench.started(order).attempts("EstornarPagamento"))
+        order = self.place(name, UNDONE, falhas=faults)
+        self.until(f"a refund of {name}", lambda: self.bench.started(order).attempts("EstornarPagamento"))
 
     @contextmanager
-    def caught_by(self, deployment: str) -> Generator[None]:
-        """Orders arrive. One is inside a slow charge, and one between two refunds, just when that function changes."""
+    def _cancellation_under_way(self, name: str) -> Generator[None]:
+        """Its stock is back, and its refund waits for the gateway, which is down while the block lasts."""
+        order, door = self.id(name), self.bench.front_door
+        switch_gateway(self.bench.target, up=False)
+        try:
+            assert door.cancel(order, {"reporEstoque": True}, key="k").status == 202
+            self.until(f"the stock of {name}", lambda: self.bench.facts.reservation(order).restocked)
+            yield
+            assert [one["estado"] for one in door.get(order).body["cancelamentos"]] == ["EM_ANDAMENTO"]
+        finally:
+            switch_gateway(self.bench.target, up=True)
+
+    @contextmanager
+    def caught_by(self, deployment: str, *, cancelling: str | None = None) -> Generator[None]:
+        """Orders arrive. One is inside a slow charge, and one between two refunds, just when that function changes.
+
+        The sold order ``cancelling`` is half cancelled just when the function that refunds it changes.
+        """
         parking = {
-            "cobrar-pagamento": lambda: self._inside_a_charge(f"charging-{deployment}", CONFIRMED),
-            "estornar-pagamento": lambda: self._between_retries(f"retrying-{deployment}"),
+            "cobrar-pagamento": lambda: nullcontext(self._inside_a_charge(f"charging-{deployment}", CONFIRMED)),
+            "estornar-pagamento": lambda: nullcontext(self._between_retries(f"retrying-{deployment}")),
         }
+        if cancelling:
+            parking["devolver-pagamento"] = lambda: self._cancellation_under_way(cancelling)
         change = Resource.change
 
         # These places last for seconds. So the provider, which runs in this process, waits for the order.
         def change_late(resource: Resource, *arguments: Any) -> Any:
-            if resource.type == "aws:lambda/function:Function" and resource.name in parking:
-                parking.pop(resource.name)()
-            return change(resource, *arguments)
+            is_function = resource.type == "aws:lambda/function:Function"
+            with parking.pop(resource.name, nullcontext)() if is_function else nullcontext():
+                return change(resource, *arguments)
 
         with self.open(), patch.object(Resource, "change", change_late):
             yield
@@ -107,7 +126,7 @@ class Shop:
 
         def customers() -> None:
             while not closed.is_set():
-                self._place(f"new-{len(self.ends)}", CONFIRMED)
+                self.place(f"new-{len(self.ends)}", CONFIRMED)
                 closed.wait(5)
 
         with ThreadPoolExecutor(1) as pool:
@@ -141,6 +160,13 @@ class Shop:
                 if "pendenteDesde" in self.bench.row(order):
                     error.add_note(f"{order}: {self.bench.execution(order)}")
             raise
+
+    def all_ended_right(self) -> Books:
+        """The books, once every order has ended as it must and they balance."""
+        books = self.settled_but()
+        assert {name: books.orders[self.id(name)]["status"] for name in self.ends} == self.ends
+        assert violations(books, {self.sku: UNITS}) == []
+        return books
 
     def answered_by(self, name: str) -> dict[str, str]:
         """Which release answered in each of the order's steps, once it has ended."""
