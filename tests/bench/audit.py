@@ -31,7 +31,7 @@ WRONG = 1000
 """One row of so many has another amount than its payment."""
 
 
-class Shop:
+class TwoDaysOfSales:
     """Stripe's lists and the table of orders, for two days of evenly spread sales."""
 
     def __init__(self, a_day):
@@ -81,26 +81,26 @@ class Shop:
 
 
 def measure(a_day):
-    shop, found, saved = Shop(a_day), [], {}
+    sales, found, saved = TwoDaysOfSales(a_day), [], {}
     key = SimpleNamespace(read=lambda _: "key")
-    stripe = Stripe("https://stripe.example", "prod", key, shop, 1, now=lambda: shop.now, sleep=lambda _: None)
-    began, runs = shop.now, 0
+    stripe = Stripe("https://stripe.example", "prod", key, sales, 1, now=lambda: sales.now, sleep=lambda _: None)
+    began, runs = sales.now, 0
 
     def seconds_left():
-        return began + runs * ROUND_SECONDS + RUN_SECONDS - shop.now
+        return began + runs * ROUND_SECONDS + RUN_SECONDS - sales.now
 
     tracemalloc.start()
     while not saved or not Position(**json.loads(next(iter(saved.values()))["posicao"]["S"])).finished:
-        shop.now = began + runs * ROUND_SECONDS
-        audit = Audit(Table(shop, "orders", "pedidoId"), Gateways((GATEWAY_NAME,), lambda _: stripe), seconds_left)
+        sales.now = began + runs * ROUND_SECONDS
+        audit = Audit(Table(sales, "orders", "pedidoId"), Gateways((GATEWAY_NAME,), lambda _: stripe), seconds_left)
         positions = Table(FakeDynamo({"t": "id"}, {"t": saved}).client, "t", "id")
-        daily = DailyAudit(audit, positions, found.append, lambda: shop.now)
-        daily.resume() if runs else daily.begin(Position.of_last(48.1, now=shop.now, settling=0))
+        daily = DailyAudit(audit, positions, found.append, lambda: sales.now)
+        daily.resume() if runs else daily.begin(Position.of_last(48.1, now=sales.now, settling=0))
         assert seconds_left() > 0
         runs += 1
     peak = tracemalloc.get_traced_memory()[1]
     tracemalloc.stop()
-    minutes, planted = (shop.now - began) / 60, math.ceil(shop.orders / WRONG)
+    minutes, planted = (sales.now - began) / 60, math.ceil(sales.orders / WRONG)
     return f"{a_day:,}", runs, f"{minutes:.0f} min", f"{len(found)} of {planted}", f"{peak / 1e6:.1f} MB"
 
 

@@ -18,8 +18,9 @@ from infra.ops.health.alarms_view import AlarmsView, AlarmView
 from tests.compatibility.facts import json_keys
 from tests.inprocess.functions import installed
 from tests.inprocess.scene import SKU
+from tests.kit.cases import WHO, outage
+from tests.kit.shop import Shop
 from tests.kit.stories import ID, STORIES, stack_of
-from tests.world.ops.test_cases import WHO, Shop
 
 _TEXTBOOK = str(ROOT / "tests/sagaproof/exhibits/textbook.json")
 
@@ -47,15 +48,15 @@ def _orders():
 
 
 def _cases_and_stock():
-    with installed() as here, patch("infra.ops.cases.case_decisions.who_asks", str):
-        here.world = shop = Shop(stock={SKU: 100})
-        first, second = shop.outage(2)
+    with installed(), patch("infra.ops.cases.case_decisions.who_asks", str):
+        shop = Shop(stock={SKU: 100})
+        first, second = outage(shop, 2)
         on = shop.target
         yield _cesta("stock list", on=on)
         yield _cesta("stock list", SKU, on=on)
         yield _cesta("stock receive", SKU, "1", on=on)
         _cesta("cases close", first.order, *WHO, "--leave-open=money", "--leave-open=stock", "--wait=0", on=on)
-        shop.goes_on()
+        shop.wait()
         yield _cesta("cases list", on=on)
         command, decided = _cesta("cases retry", "--cause", second.cause, *WHO, "--wait=0", on=on)
         yield command, decided

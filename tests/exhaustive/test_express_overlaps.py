@@ -12,7 +12,7 @@ from tests.inprocess.interleavings import every_order, in_one_turn
 from tests.inprocess.process import Moment
 from tests.inprocess.scene import AMOUNT, BALANCE, ORDER, UNITS, Scene, charge, step_event
 from tests.inprocess.world import Order
-from tests.world.express.lane import STEPS, Lane
+from tests.kit.lane import STEPS, Lane
 
 pytestmark = pytest.mark.usefixtures("here")
 
@@ -116,7 +116,8 @@ def at_random(seed, *, old_arrow=False):
             world.again()
         due = [act for at, act in world._due() if at <= world.now]
         dice.choice(due)() if due else world.happen(world.now + 100)
-    return world, world.rest()
+    world.rest()
+    return world, (world.status("p-1"), world.stock_now()[1])
 
 
 def test_random_schedules_end_sold_or_undone():

@@ -52,6 +52,12 @@ def pack(world, state="SEPARANDO", *, order_id="p-1", caller=SHOP, **more):
     return send(world, "/entregas/{pedidoId}", {"estado": state, **more}, order_id=order_id, caller=caller)
 
 
+def report(world, state, *, order="p-1", **more):
+    """The warehouse's report: status and body, also if the function died."""
+    answer = pack(world, state, order_id=order, **more).outcome.value or {"statusCode": 502, "body": "{}"}
+    return answer["statusCode"], json.loads(answer["body"])
+
+
 def body_of(process):
     """The answer, with a problem's kind as its ``estado``."""
     _, body = answer_of(process)

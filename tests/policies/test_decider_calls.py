@@ -18,9 +18,9 @@ from tests.inprocess.functions import DECIDER, installed
 from tests.inprocess.scene import Scene
 from tests.inprocess.world import HOUR, Order
 from tests.kit.iam import allowed_by
+from tests.kit.shop import Shop, Waiting, offering
 from tests.policies.requests import as_iam_sees, named, writes_of
 from tests.policies.rules import OURS
-from tests.world.customer_wait.shop import Shop, Waiting, offering
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

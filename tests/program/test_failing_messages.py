@@ -12,14 +12,16 @@ from infra.names import Names
 
 @pytest.mark.xfail(strict=True, raises=AssertionError, reason="the warehouse's queue has no dead-letter queue")
 def test_a_paid_order_that_the_warehouse_keeps_failing_on_is_set_aside(otherwise):
-    assert "redrivePolicy" in otherwise.one("sqs/queue:Queue", "cesta-separacao").inputs
+    assert "redrivePolicy" in otherwise.one("sqs/queue:Queue", "cesta-other-separacao").inputs
 
 
 @pytest.mark.xfail(strict=True, raises=AssertionError, reason="no alarm that fires then is part of the rule")
 def test_customers_count_as_affected_while_the_starter_fails_on_every_order(otherwise):
     sources = Sources(Names("prod"), {machine.key: "arn" for machine in MACHINES}, warehouse=True)
     by_name = {one.suffix: one for one in alarms(sources)}
-    greatest_age = 2 * otherwise.one("sqs/queue:Queue", "cesta-pedidos-criados").inputs["visibilityTimeoutSeconds"]
+    greatest_age = (
+        2 * otherwise.one("sqs/queue:Queue", "cesta-other-pedidos-criados").inputs["visibilityTimeoutSeconds"]
+    )
     # Nothing starts, so sem-vendas has no data. The messages are in flight, so none is visible.
     firing = {"iniciador-falhou"}
     if greatest_age > by_name["pedidos-parados"].threshold:

@@ -5,9 +5,10 @@ import math
 import uuid
 
 from infra.components.functions import memory_mb
+from tests.inprocess.cancelling import report
 from tests.inprocess.functions import ORDERS, PUBLISHER, installed
 from tests.inprocess.world import HOUR, Order, World
-from tests.kit.bus import Bus, report
+from tests.kit.bus import Bus
 from tests.tools.scale.money import LAMBDA_CALL, LAMBDA_GB_SECOND, LAMBDA_LOG_KB, LOG_GB, READ_UNIT, WRITE_UNIT
 from tests.tools.scale.usage import AWS_CALL_MS, PROCESSOR_MB, size_of
 

@@ -11,10 +11,10 @@ from handlers.order.status import StepName
 from infra.components.functions import memory_mb
 from infra.names import step_base
 from sagaproof.cost import START_AND_END
+from tests.inprocess.cancelling import report
 from tests.inprocess.functions import FUNCTIONS, ORDERS, RESERVATIONS, STOCK_TABLE, installed
 from tests.inprocess.process import GATEWAY
 from tests.inprocess.world import HOUR, INDEXES, Order, World
-from tests.kit.bus import report
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence

@@ -8,26 +8,24 @@ from typing import TYPE_CHECKING, Any, TextIO, cast
 import pytest
 
 from handlers.common import environment
-from tests.inprocess.functions import installed
-from tests.inprocess.scene import Scene
-from tests.world.api.world import World
+from tests.world.api.client import ApiClient
 
 if TYPE_CHECKING:
     import logging
     from collections.abc import Iterator
 
 
-@pytest.fixture(scope="module")
-def _functions() -> Iterator[None]:
-    with installed(quiet=False):
-        yield
+@pytest.fixture
+def quiet() -> bool:
+    return False
 
 
 @pytest.fixture
-def world(_functions: None, monkeypatch: pytest.MonkeyPatch) -> Iterator[World]:
+def world(shop, monkeypatch: pytest.MonkeyPatch) -> Iterator[ApiClient]:
     monkeypatch.setenv(environment.FAULT_INJECTION, "false")
     monkeypatch.delenv(environment.API_URL_BASE)
-    fresh = World(Scene())
+    shop.call_seconds = 0
+    fresh = ApiClient(shop)
     door: dict[str, Any] = cast("Any", fresh.app).routes["/pedidos"]["POST"].view_function.__wrapped__.__globals__
     handler: logging.StreamHandler[TextIO] = door["logger"].registered_handler
     before = handler.setStream(fresh.log)
@@ -36,6 +34,6 @@ def world(_functions: None, monkeypatch: pytest.MonkeyPatch) -> Iterator[World]:
 
 
 @pytest.fixture
-def world_with_faults(world: World, monkeypatch: pytest.MonkeyPatch) -> World:
+def world_with_faults(world: ApiClient, monkeypatch: pytest.MonkeyPatch) -> ApiClient:
     monkeypatch.setenv(environment.FAULT_INJECTION, "true")
     return world

@@ -10,14 +10,14 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
 from infra.rest_api.openapi import load_app, routes
-from tests.world.api.world import API_DIR, BODY, World, gateway_event
+from tests.world.api.client import API_DIR, BODY, ApiClient, gateway_event
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
     import pytest
 
-    from tests.world.api.world import Answered
+    from tests.world.api.client import Answered
 
 
 def test_loading_the_app_makes_no_client_and_needs_no_setting(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -45,7 +45,7 @@ def test_chalice_deploy_cannot_create_a_role() -> None:
     assert "000000000000" in str(config["iam_role_arn"])
 
 
-def test_the_starter_works_with_chalices_own_event(world: World) -> None:
+def test_the_starter_works_with_chalices_own_event(world: ApiClient) -> None:
     world.post()
     with Client(world.app, project_dir=str(API_DIR)) as client:
         event = client.events.generate_sqs_event(world.sqs.bodies)
@@ -54,7 +54,7 @@ def test_the_starter_works_with_chalices_own_event(world: World) -> None:
     assert len(world.sfn.inputs) == 1
 
 
-def test_through_chalices_local_gateway_links_use_the_host_header(world: World) -> None:
+def test_through_chalices_local_gateway_links_use_the_host_header(world: ApiClient) -> None:
     headers = {"Content-Type": "application/json", "Host": "127.0.0.1:8000"}
     with Client(world.app, project_dir=str(API_DIR)) as client:
         posted = client.http.post("/pedidos", headers=headers, body=json.dumps(BODY).encode())
@@ -76,7 +76,9 @@ bodies = (json_like | near_orders).map(json.dumps) | st.text(max_size=200) | st.
 
 @given(body=bodies, content_type=st.sampled_from(["application/json", "text/plain", ""]), key=st.none() | st.text())
 @settings(suppress_health_check=[HealthCheck.function_scoped_fixture])
-def test_no_body_or_header_causes_a_5xx(world: World, body: str | bytes, content_type: str, key: str | None) -> None:
+def test_no_body_or_header_causes_a_5xx(
+    world: ApiClient, body: str | bytes, content_type: str, key: str | None
+) -> None:
     headers = {"Content-Type": content_type} | ({} if key is None else {"Idempotency-Key": key})
     answer = world.post(body, headers=headers)
     assert answer.status == 202 or 400 <= answer.status < 500
@@ -103,7 +105,7 @@ METHODS = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS", "TRACE", 
 )
 @settings(suppress_health_check=[HealthCheck.function_scoped_fixture], deadline=None)
 def test_no_path_method_header_or_query_causes_a_5xx(
-    world: World,
+    world: ApiClient,
     order_id: str,
     method: str,
     route: str,

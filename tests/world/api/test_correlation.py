@@ -7,12 +7,12 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from tests.world.api.world import BODY, TOKEN, client_error
+from tests.world.api.client import BODY, TOKEN, client_error
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from tests.world.api.world import World
+    from tests.world.api.client import ApiClient
 
     Lines = Callable[[], list[dict[str, Any]]]
 
@@ -21,7 +21,7 @@ REQUEST = {"extendedRequestId": "AbCdEfGhIjKlMnO="}
 
 
 @pytest.fixture
-def lines(world: World, capsys: pytest.CaptureFixture[str]) -> Lines:
+def lines(world: ApiClient, capsys: pytest.CaptureFixture[str]) -> Lines:
     """What was said since the last time, by the logger or beside a metric; bare counts say nothing of an order."""
 
     def since() -> list[dict[str, Any]]:
@@ -37,7 +37,7 @@ def ids(found: list[dict[str, Any]]) -> list[object]:
     return [line.get("correlation_id") for line in found]
 
 
-def test_the_log_of_a_post_names_the_order_and_the_access_logs_request(world: World, lines: Lines) -> None:
+def test_the_log_of_a_post_names_the_order_and_the_access_logs_request(world: ApiClient, lines: Lines) -> None:
     world.post(context=REQUEST)
     (line,) = lines()
     assert (line["message"], line["correlation_id"]) == ("order received", "p-1")
@@ -49,7 +49,7 @@ def test_the_log_of_a_post_names_the_order_and_the_access_logs_request(world: Wo
     assert TOKEN not in str(line)
 
 
-def test_an_order_posted_again_has_the_id_it_had(world: World, lines: Lines) -> None:
+def test_an_order_posted_again_has_the_id_it_had(world: ApiClient, lines: Lines) -> None:
     without_id = {key: value for key, value in BODY.items() if key != "pedidoId"}
     headers = {"Content-Type": "application/json", "Idempotency-Key": "clique-1"}
     derived = [world.post(without_id, headers=headers).body["pedidoId"] for _ in range(2)]
@@ -57,8 +57,8 @@ def test_an_order_posted_again_has_the_id_it_had(world: World, lines: Lines) -> 
     assert derived[0] == derived[1]
 
 
-def test_an_order_the_queue_did_not_take_and_one_that_contradicts_it_say_which(world: World, lines: Lines) -> None:
-    world.scene.befalls("send_message", client_error("InternalError", "SendMessage"))
+def test_an_order_the_queue_did_not_take_and_one_that_contradicts_it_say_which(world: ApiClient, lines: Lines) -> None:
+    world.shop.befalls("send_message", client_error("InternalError", "SendMessage"))
     world.post()
     world.post({**BODY, "quantidade": 3})
     found = lines()
@@ -67,7 +67,7 @@ def test_an_order_the_queue_did_not_take_and_one_that_contradicts_it_say_which(w
 
 
 def test_the_log_of_an_unexpected_failure_names_the_order(
-    world: World, lines: Lines, monkeypatch: pytest.MonkeyPatch
+    world: ApiClient, lines: Lines, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.delenv("ORDERS_TABLE")
     assert world.post().status == 503
@@ -76,7 +76,7 @@ def test_the_log_of_an_unexpected_failure_names_the_order(
 
 
 def test_one_requests_ids_are_not_logged_for_the_next(
-    world: World, lines: Lines, monkeypatch: pytest.MonkeyPatch
+    world: ApiClient, lines: Lines, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     world.post(context=REQUEST)
     lines()
@@ -87,11 +87,11 @@ def test_one_requests_ids_are_not_logged_for_the_next(
     assert "request_id" not in line
 
 
-def test_each_record_of_a_batch_is_logged_under_its_own_order(world: World, lines: Lines) -> None:
+def test_each_record_of_a_batch_is_logged_under_its_own_order(world: ApiClient, lines: Lines) -> None:
     for order_id in ("p-1", "p-2", "p-3"):
         world.post({**BODY, "pedidoId": order_id})
     lines()
-    world.scene.befalls("start_execution", None, client_error("ThrottlingException", "StartExecution"))
+    world.shop.befalls("start_execution", None, client_error("ThrottlingException", "StartExecution"))
     failed = world.start(*world.sqs.bodies, "{}", '{"pedidoId": "p-9"}')
     assert failed == ["m-1", "m-3", "m-4"]
     said = {line.get("correlation_id"): line["message"] for line in lines()}

@@ -16,7 +16,7 @@ from handlers.order.status import Status
 from tests.inprocess.functions import ORDERS
 from tests.inprocess.scene import charge as ledger_charge
 from tests.kit import contract
-from tests.world.api.world import TOKEN, URL, World
+from tests.world.api.client import TOKEN, URL, ApiClient
 
 STEPS = {"recebido", "cobrando", "confirmando", "confirmado", "desfazendo", "cancelado", "em_analise"}
 CASES = [
@@ -47,7 +47,7 @@ CASES = [
 
 @pytest.mark.parametrize(("status", "charge", "reason", "step_name", "piece"), CASES)
 def test_each_state_has_its_stage_and_its_message_as_the_contract_says(
-    world: World, status: str, charge: str | None, reason: str | None, step_name: str, piece: str
+    world: ApiClient, status: str, charge: str | None, reason: str | None, step_name: str, piece: str
 ) -> None:
     world.post()
     row = world.rows["p-1"]
@@ -80,9 +80,9 @@ def test_every_order_has_a_message_that_is_true_about_its_money(status: Status, 
         assert charge is ChargeState.APROVADA
 
 
-def test_the_customer_reads_which_products_stopped_the_order(world: World) -> None:
+def test_the_customer_reads_which_products_stopped_the_order(world: ApiClient) -> None:
     """From the row, as the saga leaves it there."""
-    scene = world.scene
+    scene = world.shop
     coffee, milk = OrderLine("coffee", 2, 100), OrderLine("milk", 1, 100)
     for error, expected in (
         (EstoqueInsuficienteError("p-1", [(coffee, 1)]), [{"sku": "coffee", "quantidade": 2, "disponivel": 1}]),
@@ -105,33 +105,33 @@ def test_the_customer_reads_which_products_stopped_the_order(world: World) -> No
 
 
 @pytest.mark.parametrize("detail", [None, "", "{}", "[]", '{"Cause": "killed"}', '{"Cause": "{}"}'])
-def test_an_order_that_no_product_stopped_names_none(world: World, detail: str | None) -> None:
-    row = world.scene.closed_order("p-1", motivo={"S": "ErroInesperado"})
+def test_an_order_that_no_product_stopped_names_none(world: ApiClient, detail: str | None) -> None:
+    row = world.shop.closed_order("p-1", motivo={"S": "ErroInesperado"})
     if detail is not None:
         row["detalhe"] = {"S": detail}
     assert "itensRecusados" not in world.get("p-1").body
 
 
-def test_an_unknown_order_is_a_404(world: World) -> None:
+def test_an_unknown_order_is_a_404(world: ApiClient) -> None:
     answer = world.get("p-nenhum")
     assert (answer.status, answer.body["type"]) == (404, "urn:cesta:problema:pedido-nao-encontrado")
     assert answer.headers["Content-Type"] == "application/problem+json"
 
 
 @pytest.mark.parametrize("order_id", ["", "a b", "é", "x" * 65, "%2e%2e", "a\n", "../x"])
-def test_a_malformed_id_is_a_400_that_reads_nothing(world: World, order_id: str) -> None:
+def test_a_malformed_id_is_a_400_that_reads_nothing(world: ApiClient, order_id: str) -> None:
     answer = world.get(order_id)
     assert (answer.status, answer.body["erros"][0]["campo"]) == (400, "pedidoId")
     assert not world.dynamo.requests
 
 
-def test_a_corrupt_row_is_a_503_that_shows_nothing_of_it(world: World) -> None:
+def test_a_corrupt_row_is_a_503_that_shows_nothing_of_it(world: ApiClient) -> None:
     world.rows["p-1"] = {"pedidoId": {"S": "p-1"}, "status": {"S": "OUTRO"}, "cartaoToken": {"S": TOKEN}}
     answer = world.get("p-1")
     assert answer.status == 503
     assert "OUTRO" not in answer.text + world.log.getvalue()
 
 
-def test_links_use_the_stacks_own_url_if_it_is_set(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_links_use_the_stacks_own_url_if_it_is_set(world: ApiClient, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("API_URL_BASE", "http://127.0.0.1:4566/restapis/x/api/_user_request_")
     assert world.post().headers["Location"] == "http://127.0.0.1:4566/restapis/x/api/_user_request_/pedidos/p-1"

@@ -9,19 +9,19 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
+from tests.inprocess.cancelling import customer
 from tests.inprocess.functions import API, ORDERS, gateway_event
 from tests.inprocess.interleavings import every_order
 from tests.inprocess.process import Moment
 from tests.inprocess.scene import ORDER, Scene
-from tests.world.api.world import BODY, World, client_error, down
+from tests.kit.shop import Shop
+from tests.world.api.client import BODY, JSON, WITHOUT_ID, ApiClient, client_error, down
 
 if TYPE_CHECKING:
     from tests.inprocess.interleavings import Actor
     from tests.inprocess.process import Process
 
 
-JSON = {"Content-Type": "application/json"}
-WITHOUT_ID = {name: value for name, value in BODY.items() if name != "pedidoId"}
 FAILURES = {
     "unreachable": down(),
     "throttled": client_error("ProvisionedThroughputExceededException", "PutItem"),
@@ -33,9 +33,9 @@ FAILURES = {
 
 @pytest.mark.parametrize("failure", FAILURES)
 def test_a_write_that_fails_or_whose_answer_is_lost_is_a_503_and_trying_again_is_one_order(
-    world: World, failure: str
+    world: ApiClient, failure: str
 ) -> None:
-    world.scene.befalls("put_item", FAILURES[failure])
+    world.shop.befalls("put_item", FAILURES[failure])
     answer = world.post()
     assert (answer.status, answer.body["type"]) == (503, "urn:cesta:problema:indisponivel")
     assert int(answer.headers["Retry-After"]) > 0
@@ -46,16 +46,16 @@ def test_a_write_that_fails_or_whose_answer_is_lost_is_a_503_and_trying_again_is
     assert len(world.sqs.bodies) == 1
 
 
-def test_a_row_that_cannot_be_read_back_is_a_503_and_trying_again_is_one_order(world: World) -> None:
+def test_a_row_that_cannot_be_read_back_is_a_503_and_trying_again_is_one_order(world: ApiClient) -> None:
     world.post()
-    world.scene.befalls("get_item", down())
+    world.shop.befalls("get_item", down())
     assert [world.post().status, world.post().status] == [503, 202]
     assert len({*world.sqs.bodies}) == 1
 
 
 @pytest.mark.parametrize("failure", FAILURES)
-def test_a_message_that_fails_is_accepted_and_sent_again_by_the_next_post(world: World, failure: str) -> None:
-    world.scene.befalls("send_message", FAILURES[failure])
+def test_a_message_that_fails_is_accepted_and_sent_again_by_the_next_post(world: ApiClient, failure: str) -> None:
+    world.shop.befalls("send_message", FAILURES[failure])
     assert [world.post().status, world.post().status] == [202, 202]
     assert len(world.sqs.bodies) == (2 if failure == "answer lost" else 1)
     # However many times it was sent, it is one message and starts one execution.
@@ -69,11 +69,11 @@ MOMENTS = st.lists(st.sampled_from([None, Moment.REQUEST_LOST, Moment.ANSWER_LOS
 @given(writes=MOMENTS, reads=MOMENTS, messages=MOMENTS)
 @settings(suppress_health_check=[HealthCheck.function_scoped_fixture], max_examples=60, deadline=None)
 def test_whatever_fails_in_whatever_order_there_is_one_row_one_message_and_no_message_without_a_row(
-    world: World, writes: list[Moment | None], reads: list[Moment | None], messages: list[Moment | None]
+    world: ApiClient, writes: list[Moment | None], reads: list[Moment | None], messages: list[Moment | None]
 ) -> None:
-    fresh = World(Scene())
+    fresh = ApiClient(Shop())
     for call, moments in (("put_item", writes), ("get_item", reads), ("send_message", messages)):
-        fresh.scene.befalls(call, *moments)
+        fresh.shop.befalls(call, *moments)
     while fresh.post().status != 202 or not fresh.sqs.bodies:
         assert not fresh.sqs.bodies or fresh.rows
     assert list(fresh.rows) == ["p-1"]
@@ -119,12 +119,9 @@ def test_of_different_posts_of_one_id_at_the_same_time_one_wins_and_the_other_is
     assert winners == posts.keys()
 
 
-def test_a_key_is_its_callers_own(world: World) -> None:
-    def caller(name: str) -> dict[str, object]:
-        return {"authorizer": {"claims": {"sub": name}}}
-
+def test_a_key_is_its_callers_own(world: ApiClient) -> None:
     headers = {**JSON, "Idempotency-Key": "1"}
-    ids = [world.post(WITHOUT_ID, headers=headers, context=caller(n)).body["pedidoId"] for n in ("ana", "bia")]
+    ids = [world.post(WITHOUT_ID, headers=headers, context=customer(n)).body["pedidoId"] for n in ("ana", "bia")]
     assert ids[0] != ids[1]
     # Even who guesses the derived id sees nothing of the order.
-    assert world.get(ids[0], context=caller("bia")).status == 404
+    assert world.get(ids[0], context=customer("bia")).status == 404

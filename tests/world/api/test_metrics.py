@@ -21,7 +21,7 @@ from tests.inprocess.functions import HERE, installed
 from tests.inprocess.scene import ORDER, Scene, charge
 from tests.inprocess.world import HOUR, START, Order
 from tests.kit.emf import emitted, json_lines
-from tests.world.api.world import BODY, World, down
+from tests.world.api.client import BODY, ApiClient, down
 
 if TYPE_CHECKING:
     from tests.kit.emf import Emitted
@@ -51,7 +51,7 @@ def release(scene: Scene, _: pytest.MonkeyPatch) -> None:
 
 
 def front_door(scene: Scene, patch: pytest.MonkeyPatch) -> None:
-    world = World(scene)
+    world = ApiClient(scene)
     for order in (BODY, BODY, {**BODY, "quantidade": 3}):
         world.post(order)
     world.start(world.sqs.bodies[0], "{}")
@@ -83,7 +83,7 @@ def rounds(scene: Scene, patch: pytest.MonkeyPatch) -> None:
 def outage(scene, patch):
     patch.setenv(environment.GATEWAY_WAIT_MINUTES, "720")
     patch.setattr("handlers.outage.admission.MOST_WAITING", 0)
-    world = World(scene)
+    world = ApiClient(scene)
     world.post(BODY)
     world.start(world.sqs.bodies[0])
     scene.reconcile()
@@ -146,8 +146,8 @@ def test_only_a_charge_whose_window_is_over_counts_as_in_doubt(everything: list[
 
 @pytest.mark.parametrize("created", ["yesterday", None, 7, {}])
 def test_a_release_never_fails_for_what_it_measures(
-    world: World, created: Any, capsys: pytest.CaptureFixture[str]
+    world: ApiClient, created: Any, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    world.scene.reserved()
-    assert world.scene.step("LiberarEstoque", criadoEm=created) == {"liberada": 2, "semProduto": []}
+    world.shop.reserved()
+    assert world.shop.step("LiberarEstoque", criadoEm=created) == {"liberada": 2, "semProduto": []}
     assert Metric.STOCK_HELD_SECONDS not in {metric.name for metric in emitted(capsys.readouterr().out)}

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from handlers.common import host
-from tests.world.api.world import BODY, World
+from tests.world.api.client import BODY, ApiClient
 
 
 class Clock:
@@ -26,7 +26,7 @@ class Clock:
 
 
 @pytest.fixture
-def clock(world: World, monkeypatch: pytest.MonkeyPatch) -> Clock:
+def clock(world: ApiClient, monkeypatch: pytest.MonkeyPatch) -> Clock:
     fake = Clock()
     monkeypatch.setattr(host.current(), "monotonic", fake.monotonic)
     monkeypatch.setattr(host.current(), "sleep", fake.sleep)
@@ -34,7 +34,7 @@ def clock(world: World, monkeypatch: pytest.MonkeyPatch) -> Clock:
 
 
 def test_a_quick_batch_lasts_as_long_as_its_orders_may_take(
-    world: World, clock: Clock, monkeypatch: pytest.MonkeyPatch
+    world: ApiClient, clock: Clock, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("SECONDS_PER_START", "0.2")
     for order_id in ("p-1", "p-2", "p-3"):
@@ -44,7 +44,7 @@ def test_a_quick_batch_lasts_as_long_as_its_orders_may_take(
     assert clock.slept == [pytest.approx(0.6)]
 
 
-def test_a_slow_batch_does_not_wait(world: World, clock: Clock, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_slow_batch_does_not_wait(world: ApiClient, clock: Clock, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("SECONDS_PER_START", "0.2")
     real = world.sfn.start_execution
 

@@ -11,12 +11,12 @@ import pytest
 
 from handlers.order.status import Status
 from tests.kit import contract
-from tests.world.api.world import API_DIR, BODY, TOKEN, URL, World, client_error, down, gateway_event
+from tests.world.api.client import API_DIR, BODY, TOKEN, URL, ApiClient, client_error, down, gateway_event
 
 if TYPE_CHECKING:
     from typing import TypeVar
 
-    from tests.world.api.world import Answered
+    from tests.world.api.client import Answered
 
     T = TypeVar("T")
 
@@ -37,7 +37,7 @@ def assert_problem(answer: Answered, status: int, kind: str) -> None:
     assert answer.body["status"] == status
 
 
-def test_an_order_is_written_sent_and_accepted(world: World) -> None:
+def test_an_order_is_written_sent_and_accepted(world: ApiClient) -> None:
     answer = world.post()
     link = f"{URL}/pedidos/p-1"
     assert (answer.status, answer.body) == (
@@ -59,15 +59,15 @@ def test_an_order_is_written_sent_and_accepted(world: World) -> None:
     }
 
 
-def test_the_card_token_is_in_the_row_alone(world: World, capsys: pytest.CaptureFixture[str]) -> None:
+def test_the_card_token_is_in_the_row_alone(world: ApiClient, capsys: pytest.CaptureFixture[str]) -> None:
     answers = [world.post(), world.post(), world.get("p-1")]
-    world.scene.befalls("send_message", client_error("Throttled", "SendMessage"))
+    world.shop.befalls("send_message", client_error("Throttled", "SendMessage"))
     answers.append(world.post())
     told = "".join([*world.sqs.bodies, *(a.text + str(a.headers) for a in answers), world.log.getvalue()])
     assert TOKEN not in told + capsys.readouterr().out
 
 
-def test_the_same_order_again_is_accepted_again_and_sent_again_with_the_same_message(world: World) -> None:
+def test_the_same_order_again_is_accepted_again_and_sent_again_with_the_same_message(world: ApiClient) -> None:
     first, second = world.post(), world.post()
     assert second.body == first.body
     assert len(world.rows) == 1
@@ -75,7 +75,7 @@ def test_the_same_order_again_is_accepted_again_and_sent_again_with_the_same_mes
 
 
 @pytest.mark.parametrize("status", ["CONFIRMADO", "COMPENSANDO", "FALHOU_COMPENSADO", "REQUER_INTERVENCAO_HUMANA"])
-def test_an_order_that_has_started_is_accepted_again_and_not_queued(world: World, status: str) -> None:
+def test_an_order_that_has_started_is_accepted_again_and_not_queued(world: ApiClient, status: str) -> None:
     world.post()
     world.rows["p-1"]["status"] = {"S": status}
     answer = world.post()
@@ -83,7 +83,7 @@ def test_an_order_that_has_started_is_accepted_again_and_not_queued(world: World
     assert len(world.sqs.bodies) == 1
 
 
-def test_an_order_older_than_a_day_is_accepted_again_and_not_queued(world: World) -> None:
+def test_an_order_older_than_a_day_is_accepted_again_and_not_queued(world: ApiClient) -> None:
     world.post()
     world.rows["p-1"]["criadoEm"] = {"S": "2026-01-01T00:00:00.000Z"}
     assert world.post().status == 202
@@ -92,7 +92,7 @@ def test_an_order_older_than_a_day_is_accepted_again_and_not_queued(world: World
 
 @pytest.mark.parametrize("change", [{"sku": "outro"}, {"quantidade": 3}, {"valorCentavos": 4592}])
 def test_the_same_id_with_other_content_is_a_conflict_and_changes_nothing(
-    world: World, change: dict[str, object]
+    world: ApiClient, change: dict[str, object]
 ) -> None:
     world.post()
     row = dict(world.rows["p-1"])
@@ -101,7 +101,7 @@ def test_the_same_id_with_other_content_is_a_conflict_and_changes_nothing(
     assert len(world.sqs.bodies) == 1
 
 
-def test_the_same_order_with_a_new_card_token_is_the_same_order_and_pays_with_the_new_one(world: World) -> None:
+def test_the_same_order_with_a_new_card_token_is_the_same_order_and_pays_with_the_new_one(world: ApiClient) -> None:
     """A page that got no answer sends the order again, and its gateway makes a new token for each submission."""
     first = world.post()
     row = dict(world.rows["p-1"])
@@ -110,14 +110,14 @@ def test_the_same_order_with_a_new_card_token_is_the_same_order_and_pays_with_th
     assert world.rows["p-1"] == {**row, "cartaoToken": {"S": "tok_outro"}}
 
 
-def test_an_order_whose_card_may_have_been_charged_keeps_its_token(world: World) -> None:
+def test_an_order_whose_card_may_have_been_charged_keeps_its_token(world: ApiClient) -> None:
     world.post()
     world.rows["p-1"]["cobranca"] = {"M": {"estado": {"S": "INICIADA"}}}
     assert world.post({**BODY, "cartaoToken": "tok_outro"}).status == 202
     assert world.rows["p-1"]["cartaoToken"] == {"S": TOKEN}
 
 
-def test_an_order_that_has_ended_gets_no_card_token_again(world: World) -> None:
+def test_an_order_that_has_ended_gets_no_card_token_again(world: ApiClient) -> None:
     world.post()
     world.rows["p-1"]["status"] = {"S": "FALHOU_COMPENSADO"}
     del world.rows["p-1"]["cartaoToken"]
@@ -126,7 +126,7 @@ def test_an_order_that_has_ended_gets_no_card_token_again(world: World) -> None:
 
 
 @pytest.mark.parametrize("status", Status)
-def test_only_an_order_that_ended_without_a_sale_may_be_placed_again(world: World, status: Status) -> None:
+def test_only_an_order_that_ended_without_a_sale_may_be_placed_again(world: ApiClient, status: Status) -> None:
     world.post()
     world.rows["p-1"]["status"] = {"S": status}
     answers = [world.post(), world.get("p-1")]
@@ -134,7 +134,7 @@ def test_only_an_order_that_ended_without_a_sale_may_be_placed_again(world: Worl
     assert [answer.body.get("podeRefazer") for answer in answers] == [again, again]
 
 
-def test_who_changes_an_order_under_its_key_learns_where_the_first_one_is(world: World) -> None:
+def test_who_changes_an_order_under_its_key_learns_where_the_first_one_is(world: ApiClient) -> None:
     """With a key the customer does not know the id, so a bare 409 would hide an order that may be charged."""
     first = world.post(SEM_ID, headers=with_key("clique-1"))
     answer = world.post({**SEM_ID, "quantidade": 3}, headers=with_key("clique-1"))
@@ -148,13 +148,13 @@ def test_no_text_of_the_api_advises_another_key() -> None:
     assert not re.search(r"(outr[ao]|nov[ao]) (pedidoId|Idempotency-Key|chave)", texts)
 
 
-def test_a_key_instead_of_an_id_always_gives_the_same_order(world: World) -> None:
+def test_a_key_instead_of_an_id_always_gives_the_same_order(world: ApiClient) -> None:
     first, second = (world.post(SEM_ID, headers=with_key("clique-1")) for _ in range(2))
     assert first.body == second.body
     assert list(world.rows) == [first.body["pedidoId"]]
 
 
-def test_another_key_or_another_caller_gives_another_order(world: World) -> None:
+def test_another_key_or_another_caller_gives_another_order(world: ApiClient) -> None:
     ana: dict[str, object] = {"authorizer": {"claims": {"sub": "ana"}}}
     answers = [
         world.post(SEM_ID, headers=with_key("k1")),
@@ -164,14 +164,14 @@ def test_another_key_or_another_caller_gives_another_order(world: World) -> None
     assert len({answer.body["pedidoId"] for answer in answers}) == 3
 
 
-def test_a_key_and_an_id_together_order_nothing(world: World) -> None:
+def test_a_key_and_an_id_together_order_nothing(world: ApiClient) -> None:
     answer = world.post(headers=with_key("k1"))
     assert_problem(answer, 400, "campos-invalidos")
     assert answer.fields == ["pedidoId"]
     assert not world.rows
 
 
-def test_without_id_and_key_an_order_is_refused_so_that_a_double_click_charges_once(world: World) -> None:
+def test_without_id_and_key_an_order_is_refused_so_that_a_double_click_charges_once(world: ApiClient) -> None:
     answer = world.post(SEM_ID)
     assert_problem(answer, 400, "campos-invalidos")
     assert answer.fields == ["pedidoId"]
@@ -179,9 +179,9 @@ def test_without_id_and_key_an_order_is_refused_so_that_a_double_click_charges_o
 
 
 def test_the_queue_down_still_accepts_the_order_because_the_row_is_written(
-    world: World, capsys: pytest.CaptureFixture[str]
+    world: ApiClient, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    world.scene.befalls("send_message", down())
+    world.shop.befalls("send_message", down())
     assert world.post().status == 202
     assert "p-1" in world.rows
     assert "FilaIndisponivel" in capsys.readouterr().out
@@ -189,17 +189,19 @@ def test_the_queue_down_still_accepts_the_order_because_the_row_is_written(
     assert len(world.sqs.bodies) == 1
 
 
-def test_the_table_down_is_a_503_that_says_when_to_come_back(world: World) -> None:
-    world.scene.befalls("put_item", down())
+def test_the_table_down_is_a_503_that_says_when_to_come_back(world: ApiClient) -> None:
+    world.shop.befalls("put_item", down())
     answer = world.post()
     assert_problem(answer, 503, "indisponivel")
     assert int(answer.headers["Retry-After"]) > 0
     assert not world.sqs.bodies
-    world.scene.befalls("get_item", down())
+    world.shop.befalls("get_item", down())
     assert_problem(world.get("p-1"), 503, "indisponivel")
 
 
-def test_a_missing_setting_is_logged_and_not_shown_to_the_client(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_missing_setting_is_logged_and_not_shown_to_the_client(
+    world: ApiClient, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.delenv("CREATED_QUEUE_URL")
     answer = world.post()
     assert_problem(answer, 503, "indisponivel")
@@ -208,40 +210,40 @@ def test_a_missing_setting_is_logged_and_not_shown_to_the_client(world: World, m
     assert not world.rows
 
 
-def test_faults_are_an_unknown_field_where_the_stack_does_not_inject_them(world: World) -> None:
+def test_faults_are_an_unknown_field_where_the_stack_does_not_inject_them(world: ApiClient) -> None:
     answer = world.post({**BODY, "falhas": {"ConfirmarPedido": "antes"}})
     assert_problem(answer, 400, "campos-invalidos")
     assert answer.fields == ["falhas"]
 
 
-def test_faults_are_stored_and_queued_but_do_not_make_another_order(world_with_faults: World) -> None:
+def test_faults_are_stored_and_queued_but_do_not_make_another_order(world_with_faults: ApiClient) -> None:
     faults = {"ConfirmarPedido": "antes", "EstornarPagamento": "depois:2"}
     assert world_with_faults.post({**BODY, "falhas": faults}).status == 202
     assert world_with_faults.post().status == 202
     assert [json.loads(body)["falhas"] for body in world_with_faults.sqs.bodies] == [faults, faults]
 
 
-def test_a_base64_body_is_read_and_a_broken_one_refused(world: World) -> None:
+def test_a_base64_body_is_read_and_a_broken_one_refused(world: ApiClient) -> None:
     raw = base64.b64encode(json.dumps(BODY).encode()).decode()
     assert world.post(raw, base64_encoded=True).status == 202
     assert_problem(world.post("não é base64!", base64_encoded=True), 400, "corpo-malformado")
 
 
-def test_a_text_that_is_no_utf8_is_refused(world: World) -> None:
+def test_a_text_that_is_no_utf8_is_refused(world: ApiClient) -> None:
     assert_problem(world.post('{"sku": "\ud800"}'), 400, "corpo-malformado")
 
 
-def test_an_absent_body_is_refused(world: World) -> None:
+def test_an_absent_body_is_refused(world: ApiClient) -> None:
     assert_problem(world.post(b""), 400, "corpo-malformado")
 
 
-def test_a_wrong_method_is_answered_with_a_problem(world: World) -> None:
+def test_a_wrong_method_is_answered_with_a_problem(world: ApiClient) -> None:
     answer = world.call(gateway_event("DELETE", "/pedidos/{pedidoId}", parameters={"pedidoId": "p-1"}))
     assert_problem(answer, 405, "metodo-nao-permitido")
     assert answer.headers["Allow"] == "GET"
 
 
-def test_every_write_is_conditional_and_no_read_names_the_token(world: World) -> None:
+def test_every_write_is_conditional_and_no_read_names_the_token(world: ApiClient) -> None:
     world.post()
     world.post()
     for name, request in world.dynamo.requests:

@@ -10,7 +10,7 @@ import pytest
 
 from handlers.common import host
 from handlers.order.status import Status
-from tests.world.api.world import BODY, TOKEN, World, client_error, down, execution_arn
+from tests.world.api.client import BODY, TOKEN, ApiClient, client_error, down, execution_arn
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 OLD = "2026-01-01T00:00:00.000Z"
 
 
-def accepted(world: World, *ids: str) -> list[str]:
+def accepted(world: ApiClient, *ids: str) -> list[str]:
     """Orders accepted by POST; the messages they put into the queue."""
     before = len(world.sqs.bodies)
     for order_id in ids:
@@ -33,18 +33,18 @@ def changed(message: str, **changes: object) -> str:
     return json.dumps({**json.loads(message), **changes})
 
 
-def test_a_message_starts_one_execution_of_the_stored_order(world: World) -> None:
+def test_a_message_starts_one_execution_of_the_stored_order(world: ApiClient) -> None:
     (message,) = accepted(world, "p-1")
     assert world.start(message) == []
     assert world.sfn.inputs == {execution_arn("p-1"): message}
 
 
-def test_the_card_token_is_not_in_the_input(world: World, capsys: pytest.CaptureFixture[str]) -> None:
+def test_the_card_token_is_not_in_the_input(world: ApiClient, capsys: pytest.CaptureFixture[str]) -> None:
     world.start(*accepted(world, "p-1"))
     assert TOKEN not in str(world.sfn.inputs) + world.log.getvalue() + capsys.readouterr().out
 
 
-def test_the_same_message_twice_is_one_execution(world: World, capsys: pytest.CaptureFixture[str]) -> None:
+def test_the_same_message_twice_is_one_execution(world: ApiClient, capsys: pytest.CaptureFixture[str]) -> None:
     (message,) = accepted(world, "p-1")
     assert world.start(message, message) == []
     world.sfn.executions[execution_arn("p-1")].end("SUCCEEDED")
@@ -54,13 +54,13 @@ def test_the_same_message_twice_is_one_execution(world: World, capsys: pytest.Ca
     assert '"ExecucoesJaIniciadas":[1' in capsys.readouterr().out
 
 
-def test_a_message_in_another_layout_is_still_the_same_order(world: World) -> None:
+def test_a_message_in_another_layout_is_still_the_same_order(world: ApiClient) -> None:
     (message,) = accepted(world, "p-1")
     assert world.start(json.dumps(json.loads(message), indent=2)) == []
     assert world.sfn.inputs[execution_arn("p-1")] == message
 
 
-def test_an_execution_of_the_same_name_with_another_input_fails_the_record(world: World) -> None:
+def test_an_execution_of_the_same_name_with_another_input_fails_the_record(world: ApiClient) -> None:
     (message,) = accepted(world, "p-1")
     world.start(message)
     world.sfn.executions[execution_arn("p-1")].input = changed(message, valorCentavos=1)
@@ -83,20 +83,20 @@ def test_an_execution_of_the_same_name_with_another_input_fails_the_record(world
     ],
 )
 def test_a_message_that_differs_from_the_stored_order_starts_nothing(
-    world: World, changes: Mapping[str, object]
+    world: ApiClient, changes: Mapping[str, object]
 ) -> None:
     (message,) = accepted(world, "p-1")
     assert world.start(changed(message, **changes)) == ["m-0"]
     assert not world.sfn.inputs
 
 
-def test_true_is_no_quantity_of_one(world: World) -> None:
+def test_true_is_no_quantity_of_one(world: ApiClient) -> None:
     assert world.post({**BODY, "quantidade": 1}).status == 202
     line = {"sku": "sku-abc", "quantidade": True, "precoCentavos": 4590}
     assert world.start(changed(world.sqs.bodies[0], itens=[line])) == ["m-0"]
 
 
-def test_a_message_that_is_too_long_is_refused_unread(world: World) -> None:
+def test_a_message_that_is_too_long_is_refused_unread(world: ApiClient) -> None:
     (message,) = accepted(world, "p-1")
     assert world.start(message + " " * 16 * 1024) == ["m-0"]
     assert not world.sfn.inputs
@@ -122,21 +122,21 @@ def test_a_message_that_is_too_long_is_refused_unread(world: World) -> None:
         '{"pedidoId": "p-1", "x": "' + "x" * 20_000 + '"}',
     ],
 )
-def test_a_bad_message_fails_alone(world: World, poison: str) -> None:
+def test_a_bad_message_fails_alone(world: ApiClient, poison: str) -> None:
     good = accepted(world, "p-1", "p-2")
     assert world.start(good[0], poison, good[1]) == ["m-1"]
     assert set(world.sfn.inputs) == {execution_arn("p-1"), execution_arn("p-2")}
 
 
 @pytest.mark.parametrize("status", ["CONFIRMADO", "FALHOU_COMPENSADO", "COMPENSANDO", "RESOLVIDO_MANUALMENTE"])
-def test_an_order_that_has_started_is_not_started_again(world: World, status: str) -> None:
+def test_an_order_that_has_started_is_not_started_again(world: ApiClient, status: str) -> None:
     (message,) = accepted(world, "p-1")
     world.rows["p-1"]["status"] = {"S": status}
     assert world.start(message) == []
     assert not world.sfn.inputs
 
 
-def test_an_order_older_than_a_day_is_not_started(world: World) -> None:
+def test_an_order_older_than_a_day_is_not_started(world: ApiClient) -> None:
     (message,) = accepted(world, "p-1")
     old = "2026-01-01T00:00:00.000Z"
     world.rows["p-1"]["criadoEm"] = {"S": old}
@@ -146,22 +146,22 @@ def test_an_order_older_than_a_day_is_not_started(world: World) -> None:
 
 @pytest.mark.parametrize("error", [client_error("ThrottlingException", "StartExecution"), down()])
 def test_a_throttled_or_unreachable_start_fails_that_record_alone_and_a_retry_starts_it(
-    world: World, error: Exception
+    world: ApiClient, error: Exception
 ) -> None:
     messages = accepted(world, "p-1", "p-2", "p-3")
-    world.scene.befalls("start_execution", None, error)
+    world.shop.befalls("start_execution", None, error)
     assert world.start(*messages) == ["m-1"]
     assert world.start(messages[1]) == []
     assert len(world.sfn.inputs) == 3
 
 
-def test_a_row_that_cannot_be_read_fails_the_record(world: World) -> None:
+def test_a_row_that_cannot_be_read_fails_the_record(world: ApiClient) -> None:
     (message,) = accepted(world, "p-1")
     del world.rows["p-1"]["criadoEm"]
     assert world.start(message) == ["m-0"]
 
 
-def test_the_records_of_a_batch_start_concurrently(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_records_of_a_batch_start_concurrently(world: ApiClient, monkeypatch: pytest.MonkeyPatch) -> None:
     messages = accepted(world, *(f"p-{i}" for i in range(10)))
     # In this world records start one after the other, unless threads are asked for.
     monkeypatch.setattr(host.current(), "in_parallel", host.Host().in_parallel)
@@ -171,12 +171,12 @@ def test_the_records_of_a_batch_start_concurrently(world: World, monkeypatch: py
         if call.name == "start_execution":
             others.wait(timeout=5)
 
-    world.scene.fault_of = wait_for_the_others
+    world.shop.fault_of = wait_for_the_others
     assert world.start(*messages) == []
     assert len(world.sfn.inputs) == 10
 
 
-def test_every_record_is_counted_by_what_became_of_it(world: World, capsys: pytest.CaptureFixture[str]) -> None:
+def test_every_record_is_counted_by_what_became_of_it(world: ApiClient, capsys: pytest.CaptureFixture[str]) -> None:
     messages = accepted(world, "p-1", "p-2")
     world.rows["p-2"]["status"] = {"S": "CONFIRMADO"}
     capsys.readouterr()
@@ -186,9 +186,9 @@ def test_every_record_is_counted_by_what_became_of_it(world: World, capsys: pyte
     assert counted == {"ExecucoesIniciadas": [1.0], "MensagensDePedidoJaAndado": [1.0], "MensagensFalhadas": [2.0]}
 
 
-def test_a_failure_is_logged_without_the_message_or_the_errors_text(world: World) -> None:
+def test_a_failure_is_logged_without_the_message_or_the_errors_text(world: ApiClient) -> None:
     (message,) = accepted(world, "p-1")
-    world.scene.befalls("start_execution", client_error("ThrottlingException", "StartExecution"))
+    world.shop.befalls("start_execution", client_error("ThrottlingException", "StartExecution"))
     world.start(message, f'{{"cartaoToken": "{TOKEN}"}}')
     log = world.log.getvalue()
     assert "ThrottlingException" in log
@@ -214,7 +214,7 @@ POISON = {
 
 
 def test_in_a_batch_of_bad_messages_each_fails_alone_and_nothing_of_them_is_logged(
-    world: World, capsys: pytest.CaptureFixture[str]
+    world: ApiClient, capsys: pytest.CaptureFixture[str]
 ) -> None:
     good = accepted(world, "p-1", "p-2", "p-3", "p-4")
     world.rows["p-3"]["criadoEm"] = {"S": OLD}
@@ -234,7 +234,9 @@ def test_in_a_batch_of_bad_messages_each_fails_alone_and_nothing_of_them_is_logg
 
 
 @pytest.mark.parametrize("status", Status)
-def test_a_message_redriven_from_the_dead_letter_queue_days_later_starts_nothing(world: World, status: Status) -> None:
+def test_a_message_redriven_from_the_dead_letter_queue_days_later_starts_nothing(
+    world: ApiClient, status: Status
+) -> None:
     (message,) = accepted(world, "p-1")
     message = changed(message, criadoEm=OLD)
     world.rows["p-1"]["criadoEm"] = {"S": OLD}
@@ -244,11 +246,11 @@ def test_a_message_redriven_from_the_dead_letter_queue_days_later_starts_nothing
     assert not world.sfn.inputs
 
 
-def test_an_existing_execution_that_cannot_be_compared_fails_the_message(world: World) -> None:
+def test_an_existing_execution_that_cannot_be_compared_fails_the_message(world: ApiClient) -> None:
     (message,) = accepted(world, "p-1")
-    world.scene.befalls("start_execution", client_error("ExecutionAlreadyExists", "StartExecution"))
+    world.shop.befalls("start_execution", client_error("ExecutionAlreadyExists", "StartExecution"))
     assert world.start(message) == ["m-0"]  # and DescribeExecution knows none
 
 
-def test_an_empty_batch_has_no_failures(world: World) -> None:
+def test_an_empty_batch_has_no_failures(world: ApiClient) -> None:
     assert world.start() == []

@@ -2,7 +2,6 @@
 
 import os
 import re
-from types import SimpleNamespace
 
 import pytest
 
@@ -97,8 +96,7 @@ def test_a_customer_cannot_cancel_what_shipped_after_the_warehouse_was_switched_
 
 
 @pytest.mark.xfail(strict=True, raises=AssertionError, reason="the count and the cancellation both add the units")
-def test_a_count_does_not_add_the_units_of_a_running_cancellation_twice(shop, monkeypatch):
-    monkeypatch.setattr(adjustments, "time", SimpleNamespace(time=lambda: shop.now, sleep=shop.sleep))
+def test_a_count_does_not_add_the_units_of_a_running_cancellation_twice(shop):
     add_table(shop, shop.target.tables["movements"], "movimentoId")
     shop.sell()
     shop.cancel()

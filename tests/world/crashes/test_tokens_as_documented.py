@@ -2,41 +2,25 @@
 
 from __future__ import annotations
 
-import re
 from typing import TYPE_CHECKING, Final
 
 import pytest
 
-from infra import ROOT
 from infra.local.gateway.tokens import TOKENS
 from tests.exhaustive.crash.scenarios import Scenario, run
 from tests.inprocess.functions import HUMAN
-from tests.inprocess.world import Order
+from tests.kit.documented_cards import CASES
 
 if TYPE_CHECKING:
     from tests.inprocess.functions import Installed
+    from tests.inprocess.world import Order
 
 
-_PAGE: Final = (ROOT / "docs" / "architecture.md").read_text(encoding="utf-8")
-_SECTION: Final = _PAGE.partition("### Card tokens")[2].partition("\n### ")[0]
-_ALWAYS, _ONLY_UNDONE = _SECTION.split("These make trouble only when the order must be undone")
 _ENDS: Final = {
     "as N allows": "FALHOU_COMPENSADO",
     "a person decides": "REQUER_INTERVENCAO_HUMANA",
     "undone at first, then a person decides": "REQUER_INTERVENCAO_HUMANA",
 }
-
-
-def _documented(text: str, faults: dict[str, str]) -> list[tuple[Order, str]]:
-    rows = re.findall(r"^\| (`tok.*?) \|.*\| (.*?) \|$", text, re.MULTILINE)
-    return [
-        (Order(card_token=token.replace("-N", "-2"), faults=faults), end)
-        for names, end in rows
-        for token in re.findall(r"`((?:tok-|pm_)[\w-]+)`", names)
-    ]
-
-
-CASES: Final = [*_documented(_ALWAYS, {}), *_documented(_ONLY_UNDONE, {"ConfirmarPedido": "antes"})]
 
 
 @pytest.mark.parametrize(

@@ -12,7 +12,7 @@ from tests.inprocess.functions import DECIDER, HERE, HUMAN
 from tests.inprocess.promises import broken_at_rest
 from tests.inprocess.traffic import Traffic
 from tests.inprocess.world import HOUR, MINUTE, START
-from tests.world.customer_wait.shop import DEADLINE, QUOTAS, Shop, Waiting
+from tests.kit.shop import DEADLINE, QUOTAS, Shop, Waiting
 
 
 class Crowd(Traffic):

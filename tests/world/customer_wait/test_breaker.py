@@ -2,9 +2,10 @@
 
 import pytest
 
-from infra.local.gateway.answers import UNAVAILABLE
 from tests.inprocess.world import HOUR, MINUTE, Order
-from tests.world.customer_wait.shop import Shop, Waiting
+from tests.kit.shop import GatewayDown, Shop, Waiting
+
+pytestmark = pytest.mark.usefixtures("offered")
 
 ORDERS = 8
 
@@ -12,24 +13,23 @@ ORDERS = 8
 @pytest.mark.parametrize(("down", "up", "end"), [("card", "pix", "CONFIRMADO"), ("pix", "card", "FALHOU_COMPENSADO")])
 def test_a_pix_neither_closes_the_breaker_nor_waits_behind_it(down, up, end):
     shop = Shop(stock={"sku-abc": 100, "sku-cafe": 100})
-    ask = shop.gateway.request
 
-    def request(method, path, *rest):
+    def its_authorisations(request):
         failing = (one["id"] for one in shop.payments() if one["order"].startswith(down))
-        return UNAVAILABLE if any(f"{one}/confirm" in path for one in failing) else ask(method, path, *rest)
+        return any(f"{one}/confirm" in request.path for one in failing)
 
     def place(method, number):
         kind, token = (Waiting, "tok-pix-ultimo-segundo") if method == "pix" else (Order, "tok-ok")
         shop.post(kind(order_id=f"{method}-{number}", card_token=token))
 
-    shop.gateway.request = request
+    outage = GatewayDown(shop, its_authorisations)
     for number in range(ORDERS):
         place(down, number)
         shop.settle(shop.now + MINUTE)
         place(up, number)
         shop.settle(shop.now + 1)
         assert "cobranca" in shop.row(f"{up}-{number}")
-    shop.gateway.request = ask
+    outage.end()
     shop.settle(shop.now + HOUR)
     assert [shop.status(f"{up}-{number}") for number in range(ORDERS)] == ["CONFIRMADO"] * ORDERS
     # The first four fail before the breaker opens.
@@ -39,24 +39,24 @@ def test_a_pix_neither_closes_the_breaker_nor_waits_behind_it(down, up, end):
 @pytest.mark.parametrize("others", [0, ORDERS])
 def test_a_card_that_passed_its_challenge_waits_behind_the_breaker_but_not_alone(others):
     shop = Shop(Waiting(card_token="tok-3ds"), stock={"sku-abc": 100, "sku-cafe": 100})
-    ask, confirmed = shop.gateway.request, []
+    confirmed = []
 
-    def request(method, path, *rest):
-        if f"{shop.payments('p-1')[0]['id']}/confirm" in path:
+    def authorisations(request):
+        if f"{shop.payments('p-1')[0]['id']}/confirm" in request.path:
             confirmed.append(shop.now)
-        return UNAVAILABLE if "/confirm" in path else ask(method, path, *rest)
+        return "/confirm" in request.path
 
-    shop.gateway.request = request
+    outage = GatewayDown(shop, authorisations)
     for number in range(others):
         shop.post(Order(order_id=f"card-{number}"))
-        shop.after(20)
+        shop.wait(20)
     shop.customer("authenticate")
     shop.hint()
-    shop.after(45 * MINUTE)
+    shop.wait(45 * MINUTE)
     if not others:
-        shop.ends("FALHOU_COMPENSADO", "GatewayIndisponivelError")
+        shop.ends("FALHOU_COMPENSADO", "GatewayIndisponivelError", within=HOUR)
         return
     assert (shop.status("p-1"), shop.row("p-1").get("lista")) == ("RECEBIDO", {"S": "GATEWAY"})
     assert len(confirmed) <= 5, "Stripe cancels a payment that is confirmed too often"
-    shop.gateway.request = ask
-    assert shop.after(HOUR) == "CONFIRMADO"
+    outage.end()
+    assert shop.wait(HOUR) == "CONFIRMADO"

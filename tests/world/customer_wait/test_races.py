@@ -13,13 +13,16 @@ from handlers.reconciliation.audit import AUDIT_SOURCE
 from infra.local.gateway.answers import RefusedError
 from infra.order_saga.kept import in_flight
 from tests.gateway.without_fence import WithoutFence
+from tests.inprocess.cancelling import answer_of
 from tests.inprocess.functions import CONCILIADOR, DEFINITIONS, HUMAN, MACHINE, RESOURCES
 from tests.inprocess.person import cases, decide
 from tests.inprocess.process import Moment
-from tests.inprocess.promises import Watch, reservations
+from tests.inprocess.promises import reservations
 from tests.inprocess.world import HOUR, MINUTE, START, Order
-from tests.world.customer_wait.shop import DEADLINE, Shop, Waiting
+from tests.kit.shop import DEADLINE, GatewayDown, Shop, Waiting
 from tests.world.outage.helpers import deny
+
+pytestmark = pytest.mark.usefixtures("offered")
 
 PIX, CARD = Waiting(), Waiting(card_token="tok-3ds")
 BOTH = pytest.mark.parametrize(("order", "action"), [(PIX, "pay"), (CARD, "authenticate")], ids=["pix", "3ds"])
@@ -51,7 +54,7 @@ def test_a_payment_is_confirmed_within_ten_seconds_of_a_hint_that_had_to_be_defe
 def test_after_an_early_hint_and_a_lost_one_the_next_look_finds_the_payment(order, action, seconds):
     shop = Shop(order)
     shop.hint()
-    assert shop.after(seconds) == "RECEBIDO"
+    assert shop.wait(seconds) == "RECEBIDO"
     shop.customer(action)
     shop.sold(within=4 * MINUTE)
 
@@ -80,7 +83,7 @@ def test_declines(order, action, refusal):
 def test_unpaid_it_is_cancelled_before_its_stock_is_released_and_cannot_be_paid_then(order, action):
     shop, moments = Shop(order), set()
     shop.looks.append(lambda: moments.add((shop.payments()[0]["status"], reservations(shop)["p-1"].is_active)))
-    assert shop.after(DEADLINE - 3) == "RECEBIDO"
+    assert shop.wait(DEADLINE - 3) == "RECEBIDO"
     assert [round((at - START) / MINUTE) for at in shop.looked_at] == [1, 2, 4, 7, 10, 13]
     shop.round()
     shop.expired(within=MINUTE)
@@ -95,7 +98,7 @@ def test_a_second_challenge_gets_its_own_address_and_no_more_time():
     first, payment = shop.get()["acao"], shop.gateway.payment(shop.payments()[0]["id"])
     shop.gateway._payments[payment.payment_id] = replace(payment, status="requires_confirmation")
     shop.gateway.url = "https://other.example"
-    shop.after(MINUTE)
+    shop.wait(MINUTE)
     assert shop.get()["acao"] == first | {"url": first["url"].replace("gateway.", "other.")}
     shop.customer("authenticate")
     shop.sold(within=MINUTE)
@@ -119,10 +122,9 @@ def test_a_pix_that_is_paid_as_our_cancellation_arrives_is_sold(gives_up):
 def test_giving_up_at_any_moment_ends_the_order_within_seconds_and_fails_no_attempt(order, during_a_look):
     for steps in range(45):
         shop = Shop(interleaved=True)
-        shop.watch = Watch(shop)
-        shop.answer(shop.post(order))
+        answer_of(shop.accept(order))
         if during_a_look:
-            shop.after(10)
+            shop.wait(10)
             shop.hint()
         for _ in range(steps):
             shop.happen()
@@ -145,9 +147,9 @@ def test_a_hint_at_any_moment_of_a_look_gets_another():
 
 def test_giving_up_ends_an_ordinary_order_that_waits_for_the_gateway():
     shop = Shop()
-    shop.down = True
+    GatewayDown(shop)
     shop.place(Order())
-    assert shop.after(HOUR) == "RECEBIDO"
+    assert shop.wait(HOUR) == "RECEBIDO"
     shop.hint(desistir=True)
     shop.expired(within=5 * MINUTE)
 
@@ -165,9 +167,9 @@ def test_a_payment_after_the_cancellation_stays_failed_and_the_audit_calls_a_per
     shop.expired()
     shop.customer("pay_after_cancel")
     shop.hints.append({"acordar": "p-1"})
-    shop.after(HOUR)
+    shop.wait(HOUR)
     shop.invoke(CONCILIADOR, "audit", {"source": AUDIT_SOURCE}, lambda _: None).start()
-    assert shop.after(MINUTE) == "FALHOU_COMPENSADO"
+    assert shop.wait(MINUTE) == "FALHOU_COMPENSADO"
     assert ["p-1" in message.body for message in shop.sqs.queues[HUMAN].messages] == [True]
 
 
@@ -176,7 +178,7 @@ def test_a_thousand_hints_neither_pay_nor_fill_the_history():
     action = shop.get()["acao"]
     for _ in range(1000):
         shop.hints.append({"acordar": "p-1"})
-        shop.after(0.1)
+        shop.wait(0.1)
     assert shop.get()["acao"] == action
     assert 15 < shop.executions_of("p-1")[0].states().count("AguardarPagamento") <= 1 + (shop.now - START) / 5
 
@@ -185,7 +187,7 @@ def test_a_thousand_hints_neither_pay_nor_fill_the_history():
 def test_after_a_lost_answer_the_customer_gets_the_same_payment(order):
     shop = Shop(order, fault_of=once(lambda call: call.name.endswith("/confirm"), Moment.DIES_AFTER))
     assert "acao" not in shop.get()
-    shop.after(MINUTE)
+    shop.wait(MINUTE)
     (payment,) = shop.payments()
     assert payment["id"] in str(shop.get()["acao"])
     assert payment["requests"]["confirm"] == 1
@@ -199,7 +201,7 @@ def test_one_fault_at_any_call_changes_nothing(order, action, moment, monkeypatc
 
     def run(fault_of):
         shop = Shop(order, fault_of=fault_of)
-        shop.after(80)
+        shop.wait(80)
         if action:
             shop.customer(action)
             shop.hints.append({"acordar": "p-1"})
@@ -215,13 +217,13 @@ def test_one_fault_at_any_call_changes_nothing(order, action, moment, monkeypatc
 @BOTH
 def test_an_outage_before_the_deadline_hides_no_action_and_loses_no_hint(order, action):
     shop = Shop(order)
-    shop.after(7 * MINUTE)
-    shop.down = True
+    shop.wait(7 * MINUTE)
+    down = GatewayDown(shop)
     shop.customer(action)
     shop.hint()
-    shop.after(10)
+    shop.wait(10)
     assert shop.get()["etapa"] == "aguardando_pagamento"
-    shop.down = False
+    down.end()
     shop.sold(within=MINUTE)
 
 
@@ -229,29 +231,29 @@ def test_an_outage_before_the_deadline_hides_no_action_and_loses_no_hint(order, 
 @pytest.mark.parametrize("paid", [False, True])
 def test_in_an_outage_at_the_deadline_it_waits_for_the_gateway_and_is_sold_if_paid(order, action, paid):
     shop = Shop(order)
-    shop.down = True
+    down = GatewayDown(shop)
     if paid:
         shop.customer(action)
-    assert (shop.after(2 * HOUR), shop.row("p-1")["lista"]) == ("RECEBIDO", {"S": "GATEWAY"})
+    assert (shop.wait(2 * HOUR), shop.row("p-1")["lista"]) == ("RECEBIDO", {"S": "GATEWAY"})
     assert "acao" not in shop.get()
-    shop.down = False
+    down.end()
     shop.sold() if paid else shop.expired()
 
 
 def test_after_an_outage_the_customer_has_the_whole_time():
     shop = Shop()
-    shop.down = True
+    down = GatewayDown(shop)
     shop.place(PIX)
-    shop.after(HOUR)
-    shop.down = False
-    shop.after(5 * MINUTE)
+    shop.wait(HOUR)
+    down.end()
+    shop.wait(5 * MINUTE)
     assert from_iso(shop.get()["acao"]["expiraEm"]) > START + HOUR + DEADLINE
 
 
 def test_a_paid_pix_whose_order_cannot_be_confirmed_is_refunded():
     shop = Shop(replace(PIX, faults={"ConfirmarPedido": "antes"}))
     shop.customer("pay")
-    shop.ends("FALHOU_COMPENSADO", "ErroInesperado")
+    shop.ends("FALHOU_COMPENSADO", "ErroInesperado", within=HOUR)
     assert shop.payments()[0]["refunded"] == 21_000
 
 
@@ -259,7 +261,7 @@ def test_a_wait_that_fails_undoes_the_order():
     shop = Shop()
     deny(shop, "update_item", lambda request: ":tokenDaEspera" in request["UpdateExpression"])
     shop.place(PIX)
-    shop.ends("FALHOU_COMPENSADO", "DynamoDb.AccessDeniedException")
+    shop.ends("FALHOU_COMPENSADO", "DynamoDb.AccessDeniedException", within=HOUR)
     assert shop.payments()[0]["status"] == "canceled"
 
 
@@ -269,11 +271,11 @@ def test_an_execution_that_is_stopped_becomes_a_case_whose_retry_cancels_or_refu
     shop.executions_of("p-1")[0].end("ABORTED")
     if paid:
         shop.customer("pay")
-    shop.after(MINUTE)
+    shop.wait(MINUTE)
     assert "p-1" in cases(shop)
     assert not shop.row("p-1").keys() & {"acao", "tokenDaEspera"}
     assert decide(shop, "p-1", Choice.RETRY)
-    shop.ends("FALHOU_COMPENSADO", "ExecucaoInterrompida")
+    shop.ends("FALHOU_COMPENSADO", "ExecucaoInterrompida", within=HOUR)
     assert shop.payments()[0]["status"] == ("succeeded" if paid else "canceled")
 
 
@@ -285,7 +287,7 @@ def test_an_execution_of_the_released_saga_sells_or_undoes_it(order, action, pai
     shop.place(order)
     if paid:
         shop.customer(action)
-    shop.sold() if paid else shop.ends("FALHOU_COMPENSADO", "AguardandoClienteError")
+    shop.sold() if paid else shop.ends("FALHOU_COMPENSADO", "AguardandoClienteError", within=HOUR)
 
 
 @BOTH
@@ -295,10 +297,10 @@ def test_a_function_that_knows_nothing_of_waiting_sells_or_undoes_it(order, acti
     monkeypatch.setattr(ledger, "CHARGE_ATTRIBUTES", ("status", "cobranca", "valorCentavos", "cartaoToken"))
     if paid:
         shop.customer(action)
-    shop.sold() if paid else shop.ends("FALHOU_COMPENSADO", "CartaoRecusadoError")
+    shop.sold() if paid else shop.ends("FALHOU_COMPENSADO", "CartaoRecusadoError", within=HOUR)
 
 
 def test_an_adapter_that_cannot_wait_is_never_asked_to(monkeypatch):
     adapter = SimpleNamespace(traits=WithoutFence.traits)
     monkeypatch.setattr(Gateways, "first", lambda _: ("simulator", adapter))
-    Shop(PIX).ends("FALHOU_COMPENSADO", "RequisicaoRejeitadaError")
+    Shop(PIX).ends("FALHOU_COMPENSADO", "RequisicaoRejeitadaError", within=HOUR)

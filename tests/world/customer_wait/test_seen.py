@@ -5,34 +5,30 @@ from unittest.mock import patch
 
 import pytest
 
-from infra.ops.orders.describe import describe
-from infra.ops.orders.order import read_order
 from infra.ops.phrases.words import Words
 from policies.people import CASE_ATTRIBUTES, LISTED_ATTRIBUTES, ORDER_ATTRIBUTES
-from tests.world.customer_wait.shop import BACK, Shop, Waiting
+from tests.kit.shop import BACK, GatewayDown, Shop, Waiting
 
-
-def view(shop):
-    return describe(read_order(shop.target, "p-1"), shop.target)
+pytestmark = pytest.mark.usefixtures("offered")
 
 
 def test_support_sees_until_when_it_waits_and_no_failure():
     shop = Shop(Waiting())
-    shop.after(300)
-    seen = view(shop)
+    shop.wait(300)
+    seen = shop.view
     assert (seen.stage, seen.last_error, seen.way.marks["charge"]) == ("aguardando_pagamento", None, "now")
     assert [line.code for line in seen.timeline] == ["accepted", "done", "awaiting"]
     assert Words().say("headline", seen.headline, **seen.facts).endswith("to pay R$210.00, until 14:35.")
     shop.customer("pay")
     shop.sold()
-    assert (view(shop).headline, view(shop).last_error) == ("paid", None)
-    assert [entry.code for entry in view(shop).money_account.entries] == ["pix_paid"]
+    assert (shop.view.headline, shop.view.last_error) == ("paid", None)
+    assert [entry.code for entry in shop.view.money_account.entries] == ["pix_paid"]
 
 
 def test_an_abandoned_pix_is_not_told_as_a_card():
     shop = Shop(Waiting())
     shop.expired()
-    seen = view(shop)
+    seen = shop.view
     assert (seen.verdict, seen.money.code, seen.way.marks["charge"]) == ("undone", "abandoned", "fail")
     assert "card" not in Words().say("headline", seen.headline, **seen.facts)
 
@@ -44,13 +40,13 @@ def test_the_action_reaches_no_log_event_history_or_command(token, action):
         shown, row = shop.get()["acao"], shop.row("p-1")
         secrets = [BACK, row["tokenDaEspera"]["S"], *(shown[name] for name in shown.keys() - {"tipo", "expiraEm"})]
         readable = [row.get(name) for name in (*ORDER_ATTRIBUTES, *LISTED_ATTRIBUTES, *CASE_ATTRIBUTES)]
-        heard = [str(readable), view(shop)]
-        shop.down = True
-        shop.after(120)
-        shop.down = False
+        heard = [str(readable), shop.view]
+        down = GatewayDown(shop)
+        shop.wait(120)
+        down.end()
         shop.customer(action)
         shop.hint()
-        shop.after(60)
+        shop.wait(60)
     (execution,) = shop.executions_of("p-1")
     assert "keeps waiting" in str(log.call_args_list)
     heard += [log.call_args_list, execution.history, execution.data, shop.sqs.bodies, shop.told()]

@@ -7,8 +7,8 @@ import pytest
 from click.testing import CliRunner
 
 from infra.cli import main
+from tests.inprocess.cancelling import get, report
 from tests.inprocess.process import Moment
-from tests.kit.bus import get, report
 
 
 @pytest.fixture(autouse=True)
@@ -16,21 +16,21 @@ def paid(place):
     place(units={"sku-abc": 2})
 
 
-def test_an_order_is_packed_dispatched_and_delivered(scene, bus):
+def test_an_order_is_packed_dispatched_and_delivered(shop, bus):
     lines = [{"sku": "sku-abc", "quantidade": 2, "precoCentavos": 7000}]
-    assert report(scene, "SEPARANDO", rastreio=None) == (200, {"estado": "SEPARANDO", "itens": lines})
-    report(scene, "DESPACHADA", rastreio="AA1BR")
-    report(scene, "ENTREGUE")
+    assert report(shop, "SEPARANDO", rastreio=None) == (200, {"estado": "SEPARANDO", "itens": lines})
+    report(shop, "DESPACHADA", rastreio="AA1BR")
+    report(shop, "ENTREGUE")
     assert bus.kinds()[3:] == ["PedidoEmSeparacao", "PedidoDespachado", "PedidoEntregue"]
-    shown, last = get(scene), bus.events[-1]["detail"]
+    shown, last = get(shop), bus.events[-1]["detail"]
     assert shown["entrega"] == {"estado": "ENTREGUE", "rastreio": "AA1BR", "entregueEm": last["ocorridoEm"]}
     assert (shown["etapa"], shown["mensagem"], last["rastreio"]) == ("confirmado", "Pedido entregue.", "AA1BR")
 
 
-def test_cesta_order_shows_each_step_and_the_tracking_code(scene, monkeypatch):
-    monkeypatch.setattr("infra.local.running.running_embedded", lambda: scene.target)
+def test_cesta_order_shows_each_step_and_the_tracking_code(shop, monkeypatch):
+    monkeypatch.setattr("infra.local.running.running_embedded", lambda: shop.target)
     for state in ("SEPARANDO", "DESPACHADA", "ENTREGUE"):
-        report(scene, state, rastreio="AA1BR")
+        report(shop, state, rastreio="AA1BR")
     text, view = (
         CliRunner().invoke(main, ["order", "p-1", *more], catch_exceptions=False).stdout for more in ([], ["--json"])
     )
@@ -39,31 +39,31 @@ def test_cesta_order_shows_each_step_and_the_tracking_code(scene, monkeypatch):
     assert [line["code"] for line in json.loads(view)["timeline"][-3:]] == ["packing", "dispatched", "delivered"]
 
 
-def test_a_replayed_order_is_not_packed_again(scene, bus):
-    states = [report(scene, state)[1]["estado"] for state in ("SEPARANDO", "SEPARANDO", "DESPACHADA", "SEPARANDO")]
+def test_a_replayed_order_is_not_packed_again(shop, bus):
+    states = [report(shop, state)[1]["estado"] for state in ("SEPARANDO", "SEPARANDO", "DESPACHADA", "SEPARANDO")]
     assert states == ["SEPARANDO", "SEPARANDO", "DESPACHADA", "DESPACHADA"]
     assert bus.kinds()[3:] == ["PedidoEmSeparacao", "PedidoDespachado"]
 
 
-def test_a_tracking_code_is_added_or_corrected_but_not_by_a_stale_report(scene):
-    report(scene, "SEPARANDO")
-    report(scene, "ENTREGUE")
+def test_a_tracking_code_is_added_or_corrected_but_not_by_a_stale_report(shop):
+    report(shop, "SEPARANDO")
+    report(shop, "ENTREGUE")
     reports = (("DESPACHADA", "A"), ("ENTREGUE", "B"), ("DESPACHADA", "A"))
-    assert [report(scene, state, rastreio=code)[1]["rastreio"] for state, code in reports] == ["A", "B", "B"]
+    assert [report(shop, state, rastreio=code)[1]["rastreio"] for state, code in reports] == ["A", "B", "B"]
 
 
 @pytest.mark.parametrize("moment", Moment)
-def test_a_report_that_is_repeated_after_any_fault_makes_one_event(scene, bus, moment):
-    scene.befalls("update_item", moment)
-    report(scene, "SEPARANDO")
-    assert report(scene, "SEPARANDO")[1]["estado"] == "SEPARANDO"
-    scene.pass_time(60)
+def test_a_report_that_is_repeated_after_any_fault_makes_one_event(shop, bus, moment):
+    shop.befalls("update_item", moment)
+    report(shop, "SEPARANDO")
+    assert report(shop, "SEPARANDO")[1]["estado"] == "SEPARANDO"
+    shop.pass_time(60)
     assert bus.kinds()[3:] == ["PedidoEmSeparacao"]
 
 
-def test_an_order_that_is_cancelled_during_the_report_is_not_packed(scene, bus):
-    scene.before("update_item", lambda: scene.order_row.update(entrega={"M": {"estado": {"S": "CANCELADA"}}}))
-    assert report(scene, "SEPARANDO")[1]["type"] == "urn:cesta:problema:entrega-cancelada"
+def test_an_order_that_is_cancelled_during_the_report_is_not_packed(shop, bus):
+    shop.before("update_item", lambda: shop.order_row.update(entrega={"M": {"estado": {"S": "CANCELADA"}}}))
+    assert report(shop, "SEPARANDO")[1]["type"] == "urn:cesta:problema:entrega-cancelada"
     assert bus.kinds()[3:] == []
 
 
@@ -87,16 +87,16 @@ def test_an_order_that_is_cancelled_during_the_report_is_not_packed(scene, bus):
         ),
     ],
 )
-def test_a_bad_report_gets_a_problem_and_changes_nothing(scene, state, more, problem):
-    before = deepcopy(scene.tables)
-    assert report(scene, state, **more)[1]["type"] == f"urn:cesta:problema:{problem}"
-    assert scene.tables == before
+def test_a_bad_report_gets_a_problem_and_changes_nothing(shop, state, more, problem):
+    before = deepcopy(shop.tables)
+    assert report(shop, state, **more)[1]["type"] == f"urn:cesta:problema:{problem}"
+    assert shop.tables == before
 
 
 @pytest.mark.xfail(strict=True, raises=AssertionError, reason="no event has a tracking code that was corrected")
-def test_a_corrected_tracking_code_is_published(scene, bus):
-    report(scene, "SEPARANDO")
+def test_a_corrected_tracking_code_is_published(shop, bus):
+    report(shop, "SEPARANDO")
     for code in ("AB000000011BR", "AB000000022BR"):
-        report(scene, "DESPACHADA", rastreio=code)
+        report(shop, "DESPACHADA", rastreio=code)
     last = bus.drain()[-1]
     assert (last["detail-type"], last["detail"]["rastreio"]) == ("RastreioAlterado", "AB000000022BR")

@@ -14,7 +14,10 @@ from tests.inprocess.process import Moment
 from tests.inprocess.promises import broken_at_rest
 from tests.inprocess.traffic import traffic
 from tests.inprocess.world import HOUR, MINUTE, Order
-from tests.world.express.lane import SOLD, STEPS, UNDONE, Lane
+from tests.kit.lane import STEPS, Lane
+from tests.kit.shop import SOLD, UNDONE
+
+pytestmark = pytest.mark.usefixtures("here")
 
 
 def throttled(function):
@@ -32,17 +35,18 @@ def standard_cannot_reserve_after(steps, **more):
 @pytest.mark.parametrize("steps", [1, 2])
 def test_what_express_reserved_and_authorised_is_undone_if_standard_cannot_reserve(steps):
     world = standard_cannot_reserve_after(steps)
-    world.ends(UNDONE)
+    world.rest().ends(UNDONE)
     assert not any(payment["held"] for payment in world.payments())
 
 
 @pytest.mark.parametrize("steps", [3, 4])
 def test_what_express_confirmed_is_sold_if_standard_cannot_reserve(steps):
-    standard_cannot_reserve_after(steps).ends(SOLD)
+    standard_cannot_reserve_after(steps).rest().ends(SOLD)
 
 
 def test_the_old_arrow_releases_the_stock_of_a_paid_order():
-    assert standard_cannot_reserve_after(4, old_arrow=True).rest() == ("CONFIRMADO", "LIBERADA")
+    world = standard_cannot_reserve_after(4, old_arrow=True).rest()
+    assert (world.status("p-1"), world.stock_now()[1]) == (SOLD, "LIBERADA")
 
 
 @pytest.mark.parametrize("lane_stays_on", [True, False])
@@ -51,7 +55,7 @@ def test_an_order_is_sold_although_its_run_dies_unheard(steps, lane_stays_on):
     world = Lane()
     world.start(steps).end("FAILED")
     switch_lane(on=lane_stays_on)
-    world.ends(SOLD)
+    world.rest().ends(SOLD)
     assert len(world.standard) == 1
 
 
@@ -61,7 +65,7 @@ def test_messages_that_were_lost_before_the_run_do_not_delay_its_recovery():
     world.start(3).end("FAILED")
     world.pass_time(3 * MINUTE)
     world.round()
-    world.settle(world.now + MINUTE)
+    world.wait(MINUTE)
     assert "pagoEm" in world.row("p-1")
 
 
@@ -72,7 +76,7 @@ def test_a_run_that_outlives_the_move_to_a_gateway_without_a_fence_leaves_the_ch
     monkeypatch.setitem(wiring.ADAPTERS, "simulator", wiring.Adapter(gateway.traits, lambda _: gateway))
     world.advance(run)
     assert (run.state, "cobranca" in world.row("p-1")) == ("IniciarSagaPadrao", False)
-    world.settle(world.now + MINUTE)
+    world.wait(MINUTE)
     assert "pagoEm" in world.row("p-1")
 
 
@@ -94,37 +98,37 @@ def test_a_person_gets_a_dead_run_that_no_message_brings_back(steps, reason, end
     world.start(steps).end("FAILED")
     world.fault_of = throttled(STARTER)
     for _ in range(24):
-        world.settle(world.now + HOUR)
+        world.wait(HOUR)
         world.round()
     assert world.row("p-1")["causa"] == {"S": reason}
     world.fault_of = lambda _: None
     world.again()
-    world.settle(world.now + MINUTE)
+    world.wait(MINUTE)
     assert not world.standard, "a late message starts the saga beside the person's resumption"
     assert decide(world, "p-1", Choice.RETRY)
-    world.ends(end)
+    world.rest().ends(end)
 
 
 @pytest.mark.parametrize("card", ["tok-ok", "tok-debito"])
 @pytest.mark.parametrize("steps", range(5))
 def test_a_run_that_goes_on_after_the_undoing_changes_nothing(steps, card):
     world = Lane(Order(card_token=card), fault_of=throttled(STEPS[2]))
-    world.ends(UNDONE)
+    world.rest().ends(UNDONE)
     before = repr((world.tables, world.payments()))
     late = world.double()
     late._enter(STEPS[steps])
-    world.ends(UNDONE)
+    world.rest().ends(UNDONE)
     assert (late.status, late.state) == ("SUCCEEDED", "EntregueASagaPadrao")
     assert repr((world.tables, world.payments())) == before
 
 
 def test_a_fault_at_any_call_of_the_starter_loses_no_sale():
     whole = Lane()
-    whole.ends(SOLD)
+    whole.rest().ends(SOLD)
     points = [point for point in every_point(whole.calls) if point.function == STARTER and point.times == 1]
     assert {point.name for point in points} == {"get_item", "update_item", "start_execution"}
     for point in points:
-        Lane(fault_of=point).ends(SOLD)
+        Lane(fault_of=point).rest().ends(SOLD)
 
 
 @pytest.mark.parametrize(("times", "by_the_reconciler"), [(5, False), (6, True)])
@@ -133,7 +137,7 @@ def test_a_throttled_hand_over_is_repeated_and_then_left_to_the_reconciler(times
         return Moment.THROTTLED if call.function == "IniciarSagaPadrao" and call.invocation < times else None
 
     world = Lane(Order(card_token="tok-forcar-recusa"), fault_of=fault)
-    world.ends(UNDONE)
+    world.rest().ends(UNDONE)
     assert ("reenvio" in world.row("p-1")) is by_the_reconciler
     assert world.machines.express[0].status == ("FAILED" if by_the_reconciler else "SUCCEEDED")
 
@@ -143,7 +147,7 @@ def test_goods_that_arrive_between_the_refusal_and_the_hand_over_do_not_revive_t
     world.start(1)
     world.looks.clear()
     world.tables[STOCK_TABLE]["sku-zerado"]["saldo"] = {"N": "5"}
-    world.settle(world.now + MINUTE)
+    world.wait(MINUTE)
     assert (world.status("p-1"), world.row("p-1")["motivo"]["S"]) == ("FALHOU_SEM_RESERVA", "ReservaCanceladaError")
     assert world.tables[STOCK_TABLE]["sku-zerado"]["saldo"] == {"N": "5"}
 

@@ -1,17 +1,15 @@
 """Which machine an order runs on, and that its customer cannot tell."""
 
-import json
-import os
-from unittest.mock import patch
-
 import pytest
 
-from handlers.common import environment
-from tests.inprocess.cancelling import body_of, cancel
-from tests.inprocess.functions import API, CREATED, CREATED_DLQ, gateway_event, switch_lane
-from tests.inprocess.world import HOUR, MINUTE, Order, World
-from tests.kit.bus import Bus, get
-from tests.world.express.lane import SOLD, STEPS, UNDONE, Lane
+from tests.inprocess.cancelling import body_of, cancel, get
+from tests.inprocess.functions import CREATED, CREATED_DLQ, switch_lane
+from tests.inprocess.world import MINUTE, Order
+from tests.kit.bus import Bus
+from tests.kit.lane import STEPS, Lane
+from tests.kit.shop import SOLD, UNDONE, Shop, Waiting
+
+pytestmark = pytest.mark.usefixtures("here")
 
 ORDERS = {
     "sold": Order(),
@@ -28,14 +26,14 @@ ORDERS = {
 
 def test_a_good_order_has_no_standard_execution():
     world = Lane()
-    world.ends(SOLD)
+    world.rest().ends(SOLD)
     assert [run.states() for run in world.machines.express] == [STEPS]
     assert not world.standard
 
 
 def test_a_declined_card_is_tried_once_and_undone_by_the_standard_machine():
     world = Lane(ORDERS["declined"])
-    world.ends(UNDONE)
+    world.rest().ends(UNDONE)
     (execution,) = world.standard
     assert execution.name == "p-1"
     assert execution.states() == [*STEPS[:2], "LiberarEstoque", "RegistrarFalhaComEstoqueLiberado"]
@@ -57,9 +55,10 @@ def test_both_lanes_give_the_same_answer_and_events(name):
 
 def test_an_order_without_a_standard_execution_can_be_cancelled():
     world = Lane()
-    world.ends(SOLD)
+    world.rest().ends(SOLD)
     assert body_of(cancel(world))["estado"] != "erro"
-    world.ends(SOLD)
+    world.rest()
+    assert (world.status("p-1"), world.stock_now()[1], world.is_case, world.broken()) == (SOLD, "EFETIVADA", False, [])
     assert [(payment["captured"], payment["refunded"]) for payment in world.payments()] == [(21_000, 21_000)]
 
 
@@ -68,24 +67,24 @@ def test_a_later_message_starts_standard_and_never_a_second_express_run():
     world.again()
     world.start(1)
     world.deliver(world.sqs.queues[CREATED].messages[0])
-    world.ends(SOLD)
+    world.rest().ends(SOLD)
     assert (len(world.machines.express), len(world.standard)) == (1, 1)
 
 
 def test_a_message_about_a_settled_order_starts_nothing():
     world = Lane()
-    world.ends(SOLD)
+    world.rest().ends(SOLD)
     world.again()
-    world.ends(SOLD)
+    world.rest().ends(SOLD)
     assert (len(world.machines.express), len(world.standard)) == (1, 0)
 
 
 def test_a_message_after_the_hand_over_is_not_refused_for_its_other_bytes():
     world = Lane(Order(card_token="tok-indisponivel-3"))
-    world.settle(world.now + 1)
+    world.wait(1)
     assert world.standard[0].input != world.message
     world.again()
-    world.ends(SOLD)
+    world.rest().ends(SOLD)
     assert not world.sqs.queues[CREATED].messages + world.sqs.queues[CREATED_DLQ].messages
     assert sum(call.name == "describe_execution" and call.function == "cesta-iniciador" for call in world.calls) == 1
 
@@ -93,32 +92,28 @@ def test_a_message_after_the_hand_over_is_not_refused_for_its_other_bytes():
 def test_an_order_accepted_with_the_lane_off_never_enters_it():
     world = Lane(express=False)
     switch_lane(on=True)
-    world.ends(SOLD)
+    world.rest().ends(SOLD)
     assert not world.machines.express
 
 
 def test_an_order_that_started_while_the_lane_was_off_does_not_enter_it_later():
     world = Lane(Order(card_token="tok-indisponivel-3"))
     switch_lane(on=False)
-    world.settle(world.now + 1)
+    world.wait(1)
     switch_lane(on=True)
     world.again()
-    world.ends(SOLD)
+    world.rest().ends(SOLD)
     assert not world.machines.express
 
 
-def test_an_order_that_may_wait_for_its_customer_never_enters_it(here):
-    world = here.world = World(express=True)
-    body = {key: value for key, value in Order().body().items() if key != "cartaoToken"}
-    body["pagamento"] = {"meio": "cartao", "token": "tok-ok", "urlRetorno": "https://loja.example/volta"}
-    with patch.dict(os.environ, {environment.PAYMENT_METHODS: "cartao"}):
-        world.invoke(API, "p-1", gateway_event("POST", "/pedidos", body=json.dumps(body)), lambda _: None).start()
-    world.settle(world.now + HOUR)
+def test_an_order_that_may_wait_for_its_customer_never_enters_it(offered):
+    world = Shop(Waiting(card_token="tok-ok"), express=True)
+    world.wait()
     assert (world.status("p-1"), world.machines.express) == ("CONFIRMADO", [])
 
 
 def test_an_order_that_waited_in_the_queue_for_the_gateway_does_not_enter_it():
     world = Lane()
     world.row("p-1")["lista"] = {"S": "GATEWAY_FILA"}
-    world.settle(world.now + MINUTE)
+    world.wait(MINUTE)
     assert (world.status("p-1"), world.machines.express) == ("CONFIRMADO", [])

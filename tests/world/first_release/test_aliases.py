@@ -17,7 +17,7 @@ from infra.cli.aliases import translated
 from infra.settings import SettingsError, declared, load
 from tests.inprocess.functions import ORDERS
 from tests.inprocess.scene import ORDER, step_event
-from tests.world.first_release.conftest import state_with
+from tests.world.first_release.states import cesta, cesta_json, restore, state_with
 
 HERE = Path(__file__).parent
 DEFAULTS = {f"cesta:{name}": str(one["default"]).lower() for name, one in declared().items()}
@@ -68,21 +68,21 @@ def test_an_old_command_line_means_what_it_meant(old, new):
 
 def test_an_old_command_closes_a_migrated_case(shop):
     case = state_with(status="REQUER_INTERVENCAO_HUMANA", refund="INICIADO")
-    shop.restore(case)
-    shop.cesta("migrate", "--yes")
+    restore(shop, case)
+    cesta("migrate", "--yes")
     line = f"intervencao encerrar {case.id} --responsavel a --justificativa b --simular --pendencias estoque".split()
-    assert "money" in shop.cesta(*line, exits=1).stderr
-    assert shop.json(*line, "--pendencias", "cobranca")["plan"] == ["close"]
+    assert "money" in cesta(*line, exits=1).stderr
+    assert cesta_json(*line, "--pendencias", "cobranca")["plan"] == ["close"]
 
 
 def test_an_old_effects_file_still_proves_a_saga_and_finds_its_fault(shop, tmp_path):
     effects = ("--efeitos", str(HERE / "loja.efeitos.yaml"))
-    assert shop.json("saga", "verificar", str(HERE / "loja.json"), *effects)["proved"]
+    assert cesta_json("saga", "verificar", str(HERE / "loja.json"), *effects)["proved"]
     broken = json.loads((HERE / "loja.json").read_text())
     catch = broken["States"]["Cobrar"]["Catch"]
     catch[-1]["Next"] = catch[0]["Next"]
     (tmp_path / "broken.json").write_text(json.dumps(broken))
-    assert shop.json("saga", "verificar", str(tmp_path / "broken.json"), *effects, exits=1)["counterexample"]
+    assert cesta_json("saga", "verificar", str(tmp_path / "broken.json"), *effects, exits=1)["counterexample"]
 
 
 @pytest.mark.parametrize(
@@ -96,7 +96,7 @@ def test_an_old_effects_file_still_proves_a_saga_and_finds_its_fault(shop, tmp_p
     ],
 )
 def test_what_is_gone_says_so(shop, line):
-    assert "has no successor" in shop.cesta(*line.split(), exits=2).stderr
+    assert "has no successor" in cesta(*line.split(), exits=2).stderr
 
 
 def test_old_settings_win_over_the_defaults_that_pulumi_adds(caplog):

@@ -14,7 +14,7 @@ from tests.inprocess.world import HOUR, Order
 from tests.kit.dynamo import InTheWayError
 from tests.kit.panel import HOME, AnybodyAs
 from tests.kit.stories import FakeAws
-from tests.world.first_release.conftest import STATES, state_with
+from tests.world.first_release.states import STATES, cesta, cesta_json, get, post, restore, state_with
 
 CASE = state_with(status="REQUER_INTERVENCAO_HUMANA", charge="APROVADA", refund="INICIADO", held=2)
 SALE = state_with(status="CONFIRMADO", held=0)
@@ -23,21 +23,21 @@ UNEVEN = next(state for state in STATES if state.row["quantidade"] == 3 and stat
 
 
 def test_it_asks_first_and_a_dry_run_says_what_the_run_does(shop):
-    shop.restore(*STATES)
+    restore(shop, *STATES)
     before = deepcopy(shop.tables)
-    planned = shop.json("migrate", "--dry-run")
-    assert f"Migrate {len(STATES)} orders" in shop.cesta("migrate", answer="n\n", exits=1).stderr
-    shop.cesta("migrate", exits=1)
+    planned = cesta_json("migrate", "--dry-run")
+    assert f"Migrate {len(STATES)} orders" in cesta("migrate", answer="n\n", exits=1).stderr
+    cesta("migrate", exits=1)
     assert shop.tables == before
-    assert shop.json("migrate", "--yes") == {**planned, "applied": True}
+    assert cesta_json("migrate", "--yes") == {**planned, "applied": True}
     assert not [request for name, request in shop.dynamo.requests if name == "scan" and "Token" in str(request)]
 
 
 def test_a_second_run_changes_nothing_and_still_lists_what_needs_a_person(shop):
-    shop.restore(CASE, SALE)
-    shop.cesta("migrate", answer="y\n")
+    restore(shop, CASE, SALE)
+    cesta("migrate", answer="y\n")
     after = deepcopy(shop.tables)
-    said = shop.cesta("migrate").stdout
+    said = cesta("migrate").stdout
     assert shop.tables == after
     assert "0 orders and 0 reservations" in said
     assert CASE.row["cobranca"]["transacaoId"] in said
@@ -47,11 +47,11 @@ def test_a_second_run_changes_nothing_and_still_lists_what_needs_a_person(shop):
 @pytest.mark.parametrize("written", [False, True])
 @pytest.mark.parametrize("at", range(5))
 def test_it_is_interrupted_at_each_write_and_repeated(shop, at, written):
-    shop.restore(CASE, SALE, UNSETTLED)
-    shop.cesta("migrate", "--yes")
+    restore(shop, CASE, SALE, UNSETTLED)
+    cesta("migrate", "--yes")
     whole, writes = deepcopy(shop.tables), count()
     shop.tables[RESERVATIONS].clear()
-    shop.restore(CASE, SALE, UNSETTLED)
+    restore(shop, CASE, SALE, UNSETTLED)
 
     def interrupting(name, effect):
         if name in ("update_item", "transact_write_items") and next(writes) == at:
@@ -61,117 +61,117 @@ def test_it_is_interrupted_at_each_write_and_repeated(shop, at, written):
         return effect()
 
     shop.dynamo.outside = interrupting
-    assert "run it again" in shop.cesta("migrate", "--yes", exits=1).stderr
+    assert "run it again" in cesta("migrate", "--yes", exits=1).stderr
     for state in (CASE, UNSETTLED):
         in_product = state.id in shop.tables[STOCK_TABLE][state.sku]["reservas"]["M"]
         assert in_product != (state.id in shop.tables[RESERVATIONS])
-    shop.cesta("migrate", "--yes")
+    cesta("migrate", "--yes")
     assert shop.tables == whole
 
 
 @pytest.mark.parametrize("write", ["transact_write_items", "update_item"])
 def test_a_write_that_arrives_twice_counts_once(shop, write):
-    shop.restore(CASE)
+    restore(shop, CASE)
     shop.dynamo.outside = lambda name, effect: [effect() for _ in range(1 + (name == write))][-1]
-    assert shop.json("migrate", "--yes")["skipped"] == []
-    assert [case["units"] for case in shop.json("cases", "list")["cases"]] == [2]
+    assert cesta_json("migrate", "--yes")["skipped"] == []
+    assert [case["units"] for case in cesta_json("cases", "list")["cases"]] == [2]
 
 
 def test_it_runs_beside_new_orders_and_leaves_them_alone(shop):
     def conflict():
         raise InTheWayError
 
-    shop.restore(CASE)
+    restore(shop, CASE)
     shop.post(Order("new", card_token="tok-estorno-indisponivel", faults={"EfetivarReserva": "antes"}))
     shop.settle(shop.now + HOUR)
     before = deepcopy(shop.row("new"))
     shop.before("transact_write_items", conflict)
     assert shop.executions_of("new")[0].status == "RUNNING"
-    assert shop.json("migrate", "--yes")["cases"] == [CASE.id]
+    assert cesta_json("migrate", "--yes")["cases"] == [CASE.id]
     assert shop.row("new") == before
 
 
 @pytest.mark.parametrize(("machine", "suffix"), [("pedido", ""), ("retomada", "-c1")])
 def test_it_refuses_while_an_old_execution_runs(shop, machine, suffix):
-    shop.restore(CASE, SALE)
+    restore(shop, CASE, SALE)
     shop.execution(CASE.id + suffix, machine=shop.target.machines[machine])
     before = deepcopy(shop.tables)
-    assert shop.json("migrate", "--dry-run", exits=1)["running"] == [CASE.id]
-    assert "still run" in shop.cesta("migrate", "--yes", exits=1).stderr
+    assert cesta_json("migrate", "--dry-run", exits=1)["running"] == [CASE.id]
+    assert "still run" in cesta("migrate", "--yes", exits=1).stderr
     assert shop.tables == before
     shop.execution(CASE.id + suffix, "ABORTED", machine=shop.target.machines[machine])
-    assert shop.json("migrate", "--yes")["orders"] == 2
+    assert cesta_json("migrate", "--yes")["orders"] == 2
 
 
 @pytest.mark.parametrize("name", ["quantidade", "status", "cobranca", "atualizadoEm", "estorno", "caso"])
 def test_a_damaged_row_is_named_and_stays_and_the_others_go_on(shop, name):
-    shop.restore(CASE, SALE)
+    restore(shop, CASE, SALE)
     shop.row(CASE.id)[name] = {"N": "0"}
     damaged = deepcopy(shop.row(CASE.id))
-    assert f"orders {CASE.id}: attribute {name}" in shop.cesta("migrate", "--yes", exits=1).stdout
+    assert f"orders {CASE.id}: attribute {name}" in cesta("migrate", "--yes", exits=1).stdout
     assert shop.row(CASE.id) == damaged
-    assert shop.get(SALE.id)[0] == 200
+    assert get(shop, SALE.id)[0] == 200
 
 
 def test_an_order_waits_for_a_reservation_that_cannot_be_moved(shop):
-    shop.restore(CASE)
+    restore(shop, CASE)
     shop.reserved(CASE.id)
-    assert [one["key"] for one in shop.json("migrate", "--yes", exits=1)["skipped"]] == [CASE.sku, CASE.id]
+    assert [one["key"] for one in cesta_json("migrate", "--yes", exits=1)["skipped"]] == [CASE.sku, CASE.id]
     assert shop.tables[STOCK_TABLE][CASE.sku] == CASE.recorded["product"]
 
 
 def test_a_reservation_without_an_order_keeps_its_units(shop):
-    shop.restore(CASE)
+    restore(shop, CASE)
     del shop.tables[ORDERS][CASE.id]
-    shop.cesta("migrate", "--yes")
-    (holder,) = shop.json("stock", "list", CASE.sku)["reservations"]
+    cesta("migrate", "--yes")
+    (holder,) = cesta_json("stock", "list", CASE.sku)["reservations"]
     assert (holder["units"], holder["warning"]) == (2, "no_such_order")
 
 
 def test_a_sale_whose_product_is_gone_stays_with_a_person(shop):
-    shop.restore(UNSETTLED)
+    restore(shop, UNSETTLED)
     del shop.tables[STOCK_TABLE][UNSETTLED.sku]
-    assert shop.json("migrate", "--yes")["cases"] == [UNSETTLED.id]
+    assert cesta_json("migrate", "--yes")["cases"] == [UNSETTLED.id]
 
 
 def test_what_turned_up_after_a_case_was_closed_is_a_case_again(shop):
     closed = state_with(status="RESOLVIDO_MANUALMENTE", charge="APROVADA")
-    shop.restore(closed)
+    restore(shop, closed)
     del shop.row(closed.id)["caso"]["M"]["pendencias"]
-    shop.cesta("migrate", "--yes")
-    assert [case["cause"] for case in shop.json("cases", "list")["cases"]] == ["found_after_closing"]
+    cesta("migrate", "--yes")
+    assert [case["cause"] for case in cesta_json("cases", "list")["cases"]] == ["found_after_closing"]
 
 
 def test_the_refund_step_itself_never_calls_old_money_returned(shop):
-    shop.restore(CASE)
-    shop.cesta("migrate", "--yes")
+    restore(shop, CASE)
+    cesta("migrate", "--yes")
     with pytest.raises(ErroInesperado, match="refund it there by hand"):
         shop.step("EstornarPagamento", CASE.id)
     assert plain(shop.row(CASE.id))["estornos"]["1"]["estado"] == "INICIADO"
 
 
 def test_an_unmigrated_row_names_the_command(shop):
-    shop.restore(CASE)
-    for code, problem in (shop.get(CASE.id), shop.post_body(CASE.body)):
+    restore(shop, CASE)
+    for code, problem in (get(shop, CASE.id), post(shop, CASE.body)):
         assert code == 503
         assert "cesta migrate" in problem["detail"]
     retry = ("cases", "retry", CASE.id, "--by", "ana", "--why", "back")
     for typed in (("order", CASE.id), ("stock", "list"), ("stock", "list", CASE.sku), retry):
-        assert "cesta migrate" in shop.cesta(*typed, exits=1).stderr
-    assert "cesta migrate" in shop.cesta("cases", "list").stderr
+        assert "cesta migrate" in cesta(*typed, exits=1).stderr
+    assert "cesta migrate" in cesta("cases", "list").stderr
 
 
 def test_a_request_that_only_the_first_release_took_finds_its_own_order_and_makes_none(shop):
     ana, bia = ({"authorizer": {"claims": {"sub": name}}} for name in ("ana", "bia"))
-    shop.restore(UNEVEN, CASE)
+    restore(shop, UNEVEN, CASE)
     shop.row(CASE.id)["cliente"] = {"S": hashlib.sha256(b"cognito:ana").hexdigest()}
-    shop.cesta("migrate", "--yes")
-    assert shop.post_body(UNEVEN.body, key="k")[0] == 202
-    assert shop.post_body(UNEVEN.body, key="two words")[0] == 400
-    assert shop.post_body(CASE.body, context=ana)[0] == 202
-    assert shop.post_body(CASE.body, context=bia)[0] == 400
+    cesta("migrate", "--yes")
+    assert post(shop, UNEVEN.body, key="k")[0] == 202
+    assert post(shop, UNEVEN.body, key="two words")[0] == 400
+    assert post(shop, CASE.body, caller=ana)[0] == 202
+    assert post(shop, CASE.body, caller=bia)[0] == 400
     for other in ({"valorCentavos": 10_001}, {"quantidade": 7}, {"sku": "other"}, {"pedidoId": "new"}):
-        assert shop.post_body(UNEVEN.body | other)[0] == 400
+        assert post(shop, UNEVEN.body | other)[0] == 400
     assert len(shop.tables[ORDERS]) == 2
 
 
@@ -181,9 +181,9 @@ def test_the_panel_names_the_command_and_then_offers_no_retry(shop, monkeypatch)
 
     shop.clients["cloudwatch"] = FakeAws(None)
     monkeypatch.setattr("infra.ops.panel.cases.recent_decisions", lambda _: [])
-    shop.restore(CASE)
+    restore(shop, CASE)
     assert "cesta migrate" in page(f"/orders/{CASE.id}")
-    shop.cesta("migrate", "--yes")
+    cesta("migrate", "--yes")
     assert CASE.row["cobranca"]["transacaoId"] in page(f"/orders/{CASE.id}")
     form = page(f"/cases/?order={CASE.id}&lang=pt")
     assert "Dinheiro no gateway antigo" in form

@@ -9,7 +9,7 @@ from infra.ops.orders.facts import plain
 from tests.inprocess.functions import CONCILIADOR, RESERVATIONS, STOCK_TABLE
 from tests.inprocess.person import cases, decide
 from tests.inprocess.world import DAY, HOUR
-from tests.world.first_release.conftest import STATES
+from tests.world.first_release.states import STATES, cesta, cesta_json, get, post, restore
 
 pytestmark = pytest.mark.parametrize("state", STATES, ids=str)
 
@@ -29,8 +29,8 @@ def status_after(state):
 
 
 def test_it_is_read_whole(shop, state):
-    shop.restore(state)
-    report, status, amount = shop.json("migrate", "--yes"), status_after(state), state.row["valorCentavos"]
+    restore(shop, state)
+    report, status, amount = cesta_json("migrate", "--yes"), status_after(state), state.row["valorCentavos"]
 
     assert [one["order"] for one in report["payments"] if one["needs_person"]] == [state.id] * owes(state)
     assert report["without_price"] == [state.sku] * bool(state.product)
@@ -40,32 +40,32 @@ def test_it_is_read_whole(shop, state):
     assert row.get("cobranca", {}).items() >= state.row.get("cobranca", {}).items()
     assert "cartaoToken" not in row
 
-    code, answer = shop.get(state.id)
+    code, answer = get(shop, state.id)
     same = ["pedidoId", "motivo", "criadoEm", "atualizadoEm", *["etapa"] * (status == state.status)]
     assert (code, answer["status"]) == (200, status)
     assert answer["pago"] is (status == "CONFIRMADO" and not state.held)
     assert {name: answer[name] for name in same} == {name: state.recorded["get"][name] for name in same}
 
-    code, answer = shop.post_body(state.body)
+    code, answer = post(shop, state.body)
     assert (code, answer["status"]) == (202, status)
     assert not shop.times("send_message")
 
-    order = shop.json("order", state.id)
+    order = cesta_json("order", state.id)
     assert (order["amount"], order["status"]) == (amount, status)
     assert order["stock"]["lines"] == [{"sku": state.sku, "quantity": state.row["quantidade"]}]
     assert order["stock"]["code"] == ("reserved" if state.held else "sold" if status == "CONFIRMADO" else "free")
     assert order["money"]["charged"] == amount * (state.charge == "APROVADA")
     assert order["money"]["refunded"] == amount * (state.refund == "CONCLUIDO")
-    assert state.row.get("cobranca", {}).get("transacaoId", state.sku) in shop.cesta("order", state.id).stdout
+    assert state.row.get("cobranca", {}).get("transacaoId", state.sku) in cesta("order", state.id).stdout
 
-    listed = shop.json("cases", "list")
+    listed = cesta_json("cases", "list")
     left_open = status != WAITS and bool(owes(state) or state.held)
     assert [(case["order"], case["units"]) for case in listed["cases"]] == [(state.id, state.held)] * (status == WAITS)
     assert [(case["order"], case["units"]) for case in listed["left_open"]] == [(state.id, state.held)] * left_open
-    assert (state.id in shop.cesta("cases", "list").output) is (status == WAITS or left_open)
+    assert (state.id in cesta("cases", "list").output) is (status == WAITS or left_open)
 
     products = {
-        one["sku"]: (one["free"], one["reserved"], one["price"]) for one in shop.json("stock", "list")["products"]
+        one["sku"]: (one["free"], one["reserved"], one["price"]) for one in cesta_json("stock", "list")["products"]
     }
     assert products.get(state.sku) == ((state.product["saldo"], state.held, None) if state.product else None)
 
@@ -77,8 +77,8 @@ def rounds(shop, *waits):
 
 
 def test_it_ends_right_and_no_gateway_is_called(shop, state):
-    shop.restore(state)
-    shop.cesta("migrate", "--yes")
+    restore(shop, state)
+    cesta("migrate", "--yes")
     shop.row(state.id).pop("falhas", None)  # the injected fault that led to this state would strike again
     waits, sold = status_after(state) == WAITS, state.status == "CONFIRMADO"
     assert ("pendenteDesde" in shop.row(state.id)) is waits
@@ -96,7 +96,7 @@ def test_it_ends_right_and_no_gateway_is_called(shop, state):
 
     ends = ("RESOLVIDO_MANUALMENTE" if owes(state) else "FALHOU_COMPENSADO") if waits else state.status
     assert shop.status(state.id) == ends
-    assert shop.get(state.id)[1]["pago"] is sold
+    assert get(shop, state.id)[1]["pago"] is sold
     assert not shop.row(state.id).keys() & {"lista", "pendenteDesde", "verificarEm", "esperaDesde"}
     assert plain(shop.tables[RESERVATIONS].get(state.id, {})).get("estado") != "ATIVA"
     if state.product:

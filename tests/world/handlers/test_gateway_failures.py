@@ -17,7 +17,7 @@ from infra.local.gateway.tokens import TOKENS, Behaviour, Step, Trouble
 from tests.inprocess.process import Moment
 from tests.inprocess.scene import AMOUNT, CANCEL, PREPARE
 from tests.inprocess.world import HOUR, Order, World
-from tests.world.handlers.test_payments import authorise, capture, ledger, paid, refunded, undo
+from tests.world.handlers.payment_steps import authorise, capture, ledger, paid, refunded, undo
 
 
 @pytest.mark.parametrize("parameter", ["capture_method", "error_on_requires_action"], ids=["create", "confirm"])

@@ -41,6 +41,7 @@ from tests.inprocess.scene import (
     refunds,
 )
 from tests.inprocess.world import DAY, HOUR, MINUTE, Order, World
+from tests.world.handlers.payment_steps import UNDOING, authorise, capture, ledger, paid, refunded, undo
 
 if TYPE_CHECKING:
     from tests.inprocess.functions import Installed
@@ -48,20 +49,6 @@ if TYPE_CHECKING:
 
 
 NOT_RECEIVED = [status for status in Status if status is not Status.RECEBIDO]
-UNDOING = Status.COMPENSANDO
-
-
-def authorise(scene: Scene) -> Any:
-    return scene.step("CobrarPagamento")
-
-
-def capture(scene: Scene) -> Any:
-    return scene.step("CapturarPagamento")
-
-
-def undo(scene: Scene) -> str:
-    answer = scene.step("EstornarPagamento")
-    return answer["situacao"] if answer is not None else "the process died"
 
 
 def patiently(scene: Scene, step: Any) -> Any:
@@ -72,14 +59,6 @@ def patiently(scene: Scene, step: Any) -> Any:
         except (GatewayIndisponivelError, ConflitoTransitorioError, CobrancaIndefinidaError):
             scene.now += MINUTE
     raise AssertionError("it never ended")
-
-
-def ledger(scene: Scene) -> dict[str, Any]:
-    return {name: next(iter(value.values())) for name, value in scene.order_row["cobranca"]["M"].items()}
-
-
-def refunded(scene: Scene) -> dict[str, str]:
-    return {n: entry["M"]["estado"]["S"] for n, entry in scene.order_row["estornos"]["M"].items()}
 
 
 # --- Authorising ---
@@ -383,11 +362,6 @@ def test_a_cancelling_that_came_too_early_is_not_repeated_from_the_gateways_memo
 
 
 # --- Undoing: refunds ---
-
-
-def paid(scene: Scene, card: str = "tok-debito") -> None:
-    scene.paid_order(UNDOING, card=card)
-    assert scene.money() == AMOUNT
 
 
 def test_money_that_was_taken_is_given_back_once(scene: Scene) -> None:

@@ -46,7 +46,7 @@ def at_once(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(transaction, "_LONGEST_PAUSES", (0,) * 9)
 
 
-class Shop:
+class StockTables:
     """Products with their balances, and the code's own way to them."""
 
     def __init__(self, **balances: int) -> None:
@@ -96,11 +96,11 @@ class Shop:
 
 
 def test_a_basket_is_reserved_once_however_often_it_is_asked() -> None:
-    shop = Shop()
+    tables = StockTables()
     for _ in range(2):  # the first transaction may have landed and its answer been lost
-        shop.reserve()
-    assert shop.balances() == {"coffee": 8, "milk": 8}
-    assert shop.tables["reservations"] == {
+        tables.reserve()
+    assert tables.balances() == {"coffee": 8, "milk": 8}
+    assert tables.tables["reservations"] == {
         "p-1": {
             "pedidoId": {"S": "p-1"},
             "estado": {"S": "ATIVA"},
@@ -111,10 +111,10 @@ def test_a_basket_is_reserved_once_however_often_it_is_asked() -> None:
 
 
 def test_the_buyer_of_the_last_unit_is_not_told_that_it_is_sold_out_after_a_lost_answer() -> None:
-    shop = Shop(coffee=2, milk=2)
+    tables = StockTables(coffee=2, milk=2)
     for _ in range(2):
-        shop.reserve()
-    assert shop.balances() == {"coffee": 0, "milk": 0}
+        tables.reserve()
+    assert tables.balances() == {"coffee": 0, "milk": 0}
 
 
 REFUSED: Final[Mapping[str, tuple[dict[str, int], type[RefusalError], str]]] = {
@@ -134,65 +134,65 @@ REFUSED: Final[Mapping[str, tuple[dict[str, int], type[RefusalError], str]]] = {
 @pytest.mark.parametrize("case", REFUSED)
 def test_one_bad_line_refuses_the_whole_basket(case: str) -> None:
     balances, error, lines = REFUSED[case]
-    shop = Shop(**balances)
+    tables = StockTables(**balances)
     with pytest.raises(error) as refused:
-        shop.reserve(lines=(COFFEE, MILK, TEA))
+        tables.reserve(lines=(COFFEE, MILK, TEA))
     assert str(refused.value).endswith(f"; lines: {lines}")
-    assert shop.balances() == balances
+    assert tables.balances() == balances
 
 
 def test_a_refused_reservation_cannot_arrive_after_its_order_ended() -> None:
     """A first attempt without an answer may still be on its way when the second one is refused."""
-    shop = Shop(coffee=2, milk=1)
+    tables = StockTables(coffee=2, milk=1)
     with pytest.raises(EstoqueInsuficienteError):
-        shop.reserve()
-    shop.products["milk"]["saldo"] = {"N": "100"}
+        tables.reserve()
+    tables.products["milk"]["saldo"] = {"N": "100"}
     with pytest.raises(ReservaCanceladaError):
-        shop.reserve()
-    assert (shop.balances(), shop.state()) == ({"coffee": 2, "milk": 100}, "CANCELADA")
+        tables.reserve()
+    assert (tables.balances(), tables.state()) == ({"coffee": 2, "milk": 100}, "CANCELADA")
 
 
 def test_a_reservation_that_lands_while_another_attempt_is_refused_counts() -> None:
-    shop = Shop(coffee=2, milk=2)
-    late = Shop()
-    late.tables, late.products = shop.tables, shop.products
-    late.dynamo.tables = shop.tables
-    shop.products["milk"]["saldo"] = {"N": "1"}
+    tables = StockTables(coffee=2, milk=2)
+    late = StockTables()
+    late.tables, late.products = tables.tables, tables.products
+    late.dynamo.tables = tables.tables
+    tables.products["milk"]["saldo"] = {"N": "1"}
 
     def goods_arrive_and_so_does_the_first_attempt() -> None:
-        shop.products["milk"]["saldo"] = {"N": "2"}
+        tables.products["milk"]["saldo"] = {"N": "2"}
         late.reserve()
 
-    shop.before_call(1, goods_arrive_and_so_does_the_first_attempt)
-    shop.reserve()
-    assert (shop.balances(), shop.state()) == ({"coffee": 0, "milk": 0}, "ATIVA")
+    tables.before_call(1, goods_arrive_and_so_does_the_first_attempt)
+    tables.reserve()
+    assert (tables.balances(), tables.state()) == ({"coffee": 0, "milk": 0}, "ATIVA")
 
 
 def test_two_orders_with_one_id_are_a_defect() -> None:
-    shop = Shop()
-    shop.reserve()
+    tables = StockTables()
+    tables.reserve()
     with pytest.raises(ErroInesperado, match="same id"):
-        shop.reserve(lines=(COFFEE,))
+        tables.reserve(lines=(COFFEE,))
 
 
 def test_a_product_without_a_balance_is_an_error_not_a_refusal() -> None:
-    shop = Shop()
-    del shop.products["milk"]["saldo"]
+    tables = StockTables()
+    del tables.products["milk"]["saldo"]
     with pytest.raises(MalformedItemError, match="saldo"):
-        shop.reserve()
+        tables.reserve()
 
 
 def test_the_longest_basket_fits_into_one_transaction() -> None:
     lines = tuple(OrderLine(f"{number:064}", 1000, 10**9) for number in range(MOST_LINES))
-    shop = Shop(**{line.sku: 1000 for line in lines})
-    for item in shop.products.values():
+    tables = StockTables(**{line.sku: 1000 for line in lines})
+    for item in tables.products.values():
         item["precoCentavos"] = {"N": str(10**9)}
-    shop.reserve(lines=lines)
-    ((_, request),) = shop.dynamo.requests
+    tables.reserve(lines=lines)
+    ((_, request),) = tables.dynamo.requests
     assert len(request["TransactItems"]) <= 100
     assert max(len(str(write)) for write in request["TransactItems"]) < 4096 * 2
     assert len(str(request)) < 400 * 1024
-    assert shop.stock.release("p-1") == Release(MOST_LINES * 1000)
+    assert tables.stock.release("p-1") == Release(MOST_LINES * 1000)
 
 
 # --- The price ---
@@ -200,19 +200,19 @@ def test_the_longest_basket_fits_into_one_transaction() -> None:
 
 @pytest.mark.parametrize("price", [1, PRICE - 1, PRICE + 1])
 def test_an_invented_price_is_refused_with_the_current_one(price: int) -> None:
-    shop = Shop(coffee=10, milk=0)
+    tables = StockTables(coffee=10, milk=0)
     with pytest.raises(PrecoDivergenteError) as refused:
-        shop.reserve(lines=(replace(COFFEE, price_cents=price), MILK))
+        tables.reserve(lines=(replace(COFFEE, price_cents=price), MILK))
     expected = f'[{{"sku":"coffee","precoCentavos":{price},"precoAtualCentavos":{PRICE}}}]'
     assert str(refused.value).endswith(expected)
-    assert shop.balances() == {"coffee": 10, "milk": 0}
+    assert tables.balances() == {"coffee": 10, "milk": 0}
 
 
 def test_a_product_without_a_price_cannot_be_ordered() -> None:
-    shop = Shop()
-    del shop.products["coffee"]["precoCentavos"]
+    tables = StockTables()
+    del tables.products["coffee"]["precoCentavos"]
     with pytest.raises(PrecoDivergenteError, match='"precoAtualCentavos":null'):
-        shop.reserve()
+        tables.reserve()
 
 
 @pytest.mark.parametrize(
@@ -228,48 +228,48 @@ def test_a_product_without_a_price_cannot_be_ordered() -> None:
 def test_the_price_before_counts_for_orders_made_until_a_quarter_of_an_hour_after_its_end(
     changed_ago: int, ordered_ago: int, counts: bool
 ) -> None:
-    shop = Shop()
-    shop.products["coffee"] |= {
+    tables = StockTables()
+    tables.products["coffee"] |= {
         "precoCentavos": {"N": "9999"},
         "precoAnteriorCentavos": {"N": str(PRICE)},
         "precoDesde": {"S": iso(NOW - changed_ago)},
     }
     if counts:
-        shop.reserve(ago=ordered_ago)
+        tables.reserve(ago=ordered_ago)
     else:
         with pytest.raises(PrecoDivergenteError):
-            shop.reserve(ago=ordered_ago)
-    assert shop.state() == ("ATIVA" if counts else "CANCELADA")
+            tables.reserve(ago=ordered_ago)
+    assert tables.state() == ("ATIVA" if counts else "CANCELADA")
 
 
 # --- Other baskets in the way ---
 
 
 def test_a_conflict_is_neither_an_error_nor_a_refusal() -> None:
-    shop = Shop()
-    shop.others_are_in_the_way(9)
-    shop.reserve()
-    shop.others_are_in_the_way(9)
-    assert shop.stock.release("p-1") == Release(4)
-    assert shop.balances() == {"coffee": 10, "milk": 10}
+    tables = StockTables()
+    tables.others_are_in_the_way(9)
+    tables.reserve()
+    tables.others_are_in_the_way(9)
+    assert tables.stock.release("p-1") == Release(4)
+    assert tables.balances() == {"coffee": 10, "milk": 10}
 
 
 def test_after_many_conflicts_the_state_machine_tries_again_later() -> None:
-    shop = Shop()
-    shop.others_are_in_the_way(99)
+    tables = StockTables()
+    tables.others_are_in_the_way(99)
     with pytest.raises(ConflitoTransitorioError):
-        shop.reserve()
-    assert shop.state() == ""
-    shop.others_are_in_the_way(0)
-    shop.reserve()
-    shop.others_are_in_the_way(99)
+        tables.reserve()
+    assert tables.state() == ""
+    tables.others_are_in_the_way(0)
+    tables.reserve()
+    tables.others_are_in_the_way(99)
     with pytest.raises(ConflitoTransitorioError):
-        shop.stock.release("p-1")
-    assert shop.state() == "ATIVA"
+        tables.stock.release("p-1")
+    assert tables.state() == "ATIVA"
 
 
 def test_a_reason_that_nobody_knows_is_not_taken_for_a_conflict() -> None:
-    shop = Shop()
+    tables = StockTables()
     answer: Any = {
         "Error": {"Code": "TransactionCanceledException"},
         "CancellationReasons": [{"Code": "None"}, {"Code": "ValidationError"}],
@@ -278,53 +278,53 @@ def test_a_reason_that_nobody_knows_is_not_taken_for_a_conflict() -> None:
     def outside(name: str, effect: Callable[[], Any]) -> Any:
         raise ClientError(answer, name)
 
-    shop.dynamo.outside = outside
+    tables.dynamo.outside = outside
     with pytest.raises(ClientError):
-        shop.reserve()
+        tables.reserve()
 
 
 # --- Releasing ---
 
 
 def test_releasing_gives_the_units_back_once() -> None:
-    shop = Shop()
-    shop.reserve()
-    assert [shop.stock.release("p-1") for _ in range(3)] == [Release(4), Release(0), Release(0)]
-    assert (shop.balances(), shop.state()) == ({"coffee": 10, "milk": 10}, "LIBERADA")
+    tables = StockTables()
+    tables.reserve()
+    assert [tables.stock.release("p-1") for _ in range(3)] == [Release(4), Release(0), Release(0)]
+    assert (tables.balances(), tables.state()) == ({"coffee": 10, "milk": 10}, "LIBERADA")
     with pytest.raises(ReservaCanceladaError):
-        shop.reserve()
+        tables.reserve()
 
 
 def test_releasing_what_is_not_there_refuses_it_should_it_still_come() -> None:
-    shop = Shop()
-    assert [shop.stock.release("p-1") for _ in range(2)] == [Release(0), Release(0)]
+    tables = StockTables()
+    assert [tables.stock.release("p-1") for _ in range(2)] == [Release(0), Release(0)]
     with pytest.raises(ReservaCanceladaError):
-        shop.reserve()
-    assert (shop.balances(), shop.state()) == ({"coffee": 10, "milk": 10}, "CANCELADA")
+        tables.reserve()
+    assert (tables.balances(), tables.state()) == ({"coffee": 10, "milk": 10}, "CANCELADA")
 
 
 def test_a_reservation_that_lands_while_the_release_looks_is_released() -> None:
-    shop = Shop()
-    shop.before_call(1, shop.reserve)
-    assert shop.stock.release("p-1") == Release(4)
-    assert shop.balances() == {"coffee": 10, "milk": 10}
+    tables = StockTables()
+    tables.before_call(1, tables.reserve)
+    assert tables.stock.release("p-1") == Release(4)
+    assert tables.balances() == {"coffee": 10, "milk": 10}
 
 
 def test_a_product_that_is_gone_does_not_hold_the_others_back() -> None:
-    shop = Shop()
-    shop.reserve()
-    del shop.products["milk"]
-    assert shop.stock.release("p-1") == Release(2, ("milk",))
-    assert shop.balances() == {"coffee": 10}
+    tables = StockTables()
+    tables.reserve()
+    del tables.products["milk"]
+    assert tables.stock.release("p-1") == Release(2, ("milk",))
+    assert tables.balances() == {"coffee": 10}
 
 
 @pytest.mark.parametrize("end", ["LIBERADA", "CANCELADA"])
 def test_what_was_undone_is_forgotten_once_no_execution_can_be_redriven(end: str) -> None:
-    shop = Shop()
+    tables = StockTables()
     if end == "LIBERADA":
-        shop.reserve()
-    shop.stock.release("p-1")
-    item = shop.tables["reservations"]["p-1"]
+        tables.reserve()
+    tables.stock.release("p-1")
+    item = tables.tables["reservations"]["p-1"]
     assert item["estado"] == {"S": end}
     assert item["expiraEm"] == {"N": str(NOW + KEPT_SECONDS)}
     assert "ativaDesde" not in item
@@ -334,23 +334,23 @@ def test_what_was_undone_is_forgotten_once_no_execution_can_be_redriven(end: str
 
 
 def test_settling_sells_the_units_once_and_keeps_the_record() -> None:
-    shop = Shop()
-    shop.reserve()
-    assert [shop.reservations.settle("p-1") for _ in range(2)] == [True, False]
-    assert (shop.balances(), shop.state()) == ({"coffee": 8, "milk": 8}, "EFETIVADA")
-    assert not {"ativaDesde", "expiraEm"} & shop.tables["reservations"]["p-1"].keys()
-    assert shop.stock.release("p-1") == Release(0)
+    tables = StockTables()
+    tables.reserve()
+    assert [tables.reservations.settle("p-1") for _ in range(2)] == [True, False]
+    assert (tables.balances(), tables.state()) == ({"coffee": 8, "milk": 8}, "EFETIVADA")
+    assert not {"ativaDesde", "expiraEm"} & tables.tables["reservations"]["p-1"].keys()
+    assert tables.stock.release("p-1") == Release(0)
 
 
 @pytest.mark.parametrize("state", ["", "CANCELADA", "LIBERADA"])
 def test_a_confirmed_order_without_its_units_needs_a_person(state: str) -> None:
-    shop = Shop()
+    tables = StockTables()
     if state == "LIBERADA":
-        shop.reserve()
+        tables.reserve()
     if state:
-        shop.stock.release("p-1")
+        tables.stock.release("p-1")
     with pytest.raises(ErroInesperado, match=state or "missing"):
-        shop.reservations.settle("p-1")
+        tables.reservations.settle("p-1")
 
 
 # --- All together ---
@@ -362,20 +362,20 @@ MOVES = [*product(["reserve", "release", "settle"], ["p-1", "p-2", "p-3"], range
 @settings(max_examples=150, deadline=None)
 @given(coffee=st.integers(0, 12), milk=st.integers(0, 12), moves=st.lists(st.sampled_from(MOVES), max_size=30))
 def test_no_sequence_of_moves_loses_or_makes_up_stock(coffee: int, milk: int, moves: list[Move]) -> None:
-    shop = Shop(coffee=coffee, milk=milk)
+    tables = StockTables(coffee=coffee, milk=milk)
     held: dict[str, int] = {}
     sold = 0
     for move, order_id, units in moves:
         try:
             if move == "reserve":
-                shop.reserve(order_id, [replace(COFFEE, quantity=units), replace(MILK, quantity=units)])
-                held.setdefault(order_id, units if shop.state(order_id) == "ATIVA" else 0)
+                tables.reserve(order_id, [replace(COFFEE, quantity=units), replace(MILK, quantity=units)])
+                held.setdefault(order_id, units if tables.state(order_id) == "ATIVA" else 0)
             elif move == "release":
-                assert shop.stock.release(order_id).units == 2 * held.pop(order_id, 0)
-            elif shop.reservations.settle(order_id):
+                assert tables.stock.release(order_id).units == 2 * held.pop(order_id, 0)
+            elif tables.reservations.settle(order_id):
                 sold += held.pop(order_id)
         except CestaError:
             pass
         left = sum(held.values()) + sold
-        assert shop.balances() == {"coffee": coffee - left, "milk": milk - left}
-        assert min(shop.balances().values()) >= 0
+        assert tables.balances() == {"coffee": coffee - left, "milk": milk - left}
+        assert min(tables.balances().values()) >= 0

@@ -22,77 +22,42 @@ from infra.ops.cases.case_list import read_cases
 from infra.ops.errors import CaseRefusedError
 from infra.ops.orders.describe import describe
 from infra.ops.orders.order import Pending, read_order
-from tests.inprocess.functions import DECIDER, DECISIONS, FUNCTIONS, HUMAN, ORDERS, RESUMPTION, body_of, installed
+from tests.inprocess.functions import DECIDER, DECISIONS, FUNCTIONS, HUMAN, ORDERS, RESUMPTION, body_of
 from tests.inprocess.process import Moment
 from tests.inprocess.promises import broken_at_rest
-from tests.inprocess.scene import AMOUNT, CANCEL, LOOK_UP, ORDER, SKU, UNITS, Scene
-from tests.inprocess.world import DAY, HOUR, MINUTE, Order
+from tests.inprocess.scene import AMOUNT, LOOK_UP, ORDER, SKU, UNITS
+from tests.inprocess.world import DAY, MINUTE
+from tests.kit.cases import WHO, fail_undoing, outage, place, waiting
+from tests.kit.shop import Shop
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from click.testing import Result
-
-    from infra.ops.cases.case import Case
-    from tests.inprocess.process import Call
 
 
 RETRY: Final = Answer(Choice.RETRY, "ana", "the gateway is back")
 CLOSE: Final = Answer(Choice.CLOSE, "bia", "Pix, ticket 812", left_open=tuple(Pending))
 SETTLE: Final = Answer(Choice.SETTLE, "caio", "paid by Pix")
-WHO: Final = ("--by", "ana", "--why", "the gateway is back")
 STOCK: Final = 100
 
 
-class Shop(Scene):
-    """Its gateway can stop answering whoever undoes a payment."""
-
-    down = False
-
-    def _planned(self, call: Call) -> Moment | None:
-        return Moment.REQUEST_LOST if self.down and call.name in {CANCEL, LOOK_UP} else super()._planned(call)
-
-    def goes_on(self, seconds: float = HOUR) -> None:
-        self.settle(self.now + seconds)
-
-    def place(self, order_id: str = ORDER, card: str = "tok-ok", **faults: str) -> None:
-        self.post(Order(order_id, {SKU: UNITS}, card, faults))
-        self.goes_on()
-
-    def outage(self, orders: int = 1) -> list[Case]:
-        """So many orders became cases, and the gateway is back."""
-        self.down = True
-        for n in range(orders):
-            self.place(f"p-{n + 1}", ConfirmarPedido="antes")
-        self.down = False
-        return self.waiting()
-
-    def whole_run(self) -> None:
-        """The decider with all the time that it has on AWS."""
-        self.process(DECIDER, "", body_of(FUNCTIONS[DECIDER], {}), TIMEOUT_SECONDS, lambda _: None).start()
-        self.now += MINUTE
-
-    def waiting(self) -> list[Case]:
-        return read_cases(self.target).waiting
-
-    def progress(self, decision: Decision) -> list[Progress]:
-        found = decisions(self.target).read(decision.id)
-        assert found is not None
-        return [entry.progress for entry in found.entries]
-
-    def carry_out(self, answer: Answer) -> Progress:
-        decision = decide_order(self.target, ORDER, answer)
-        self.goes_on()
-        return self.progress(decision)[0]
-
-
 @pytest.fixture
-def shop(monkeypatch: pytest.MonkeyPatch) -> Iterator[Shop]:
-    with installed() as here:
-        here.world = shop = Shop(stock={SKU: STOCK})
-        monkeypatch.setattr(deployed_stack, "aws", {"prod": shop.target}.get)
-        monkeypatch.setattr(case_decisions, "who_asks", str)
-        yield shop
+def shop(here, monkeypatch: pytest.MonkeyPatch) -> Shop:
+    shop = Shop(stock={SKU: STOCK})
+    monkeypatch.setattr(deployed_stack, "aws", {"prod": shop.target}.get)
+    monkeypatch.setattr(case_decisions, "who_asks", str)
+    return shop
+
+
+def whole_run(shop: Shop) -> None:
+    """The decider with all the time that it has on AWS."""
+    shop.process(DECIDER, "", body_of(FUNCTIONS[DECIDER], {}), TIMEOUT_SECONDS, lambda _: None).start()
+    shop.now += MINUTE
+
+
+def carry_out(shop: Shop, answer: Answer) -> Progress:
+    decision = decide_order(shop.target, ORDER, answer)
+    shop.wait()
+    return shop.progress(decision)[0]
 
 
 def cesta(*arguments: str) -> Result:
@@ -103,11 +68,11 @@ def cesta(*arguments: str) -> Result:
 
 
 def test_on_call_sees_one_line_for_each_cause_with_the_most_money_first(shop: Shop) -> None:
-    shop.place("p-stock", EfetivarReserva="antes")
-    shop.place("p-unpaid", "tok-captura-indisponivel")
-    shop.place("p-shelf", "tok-forcar-recusa", LiberarEstoque="antes")
-    shop.place("p-fine")
-    shop.outage(3)
+    place(shop, "p-stock", EfetivarReserva="antes")
+    place(shop, "p-unpaid", "tok-captura-indisponivel")
+    place(shop, "p-shelf", "tok-forcar-recusa", LiberarEstoque="antes")
+    place(shop, "p-fine")
+    outage(shop, 3)
     shop.dynamo.requests.clear()
     assert [(group.cause, len(group.cases), group.amount) for group in read_cases(shop.target).groups] == [
         ("gateway_silent", 3, 3 * AMOUNT),
@@ -120,16 +85,16 @@ def test_on_call_sees_one_line_for_each_cause_with_the_most_money_first(shop: Sh
 
 
 def test_a_case_is_listed_and_decided_without_its_message(shop: Shop) -> None:
-    shop.outage()
+    outage(shop)
     assert shop.order_row["tokenDoCaso"]["S"] not in "".join([*shop.sqs.bodies, cesta("list", "--json").output])
     shop.sqs.queues[HUMAN].messages.clear()
-    assert [case.order for case in shop.waiting()] == [ORDER]
-    assert shop.carry_out(RETRY) is Progress.DONE
+    assert [case.order for case in waiting(shop)] == [ORDER]
+    assert carry_out(shop, RETRY) is Progress.DONE
     assert not shop.order_row.keys() & {"tokenDoCaso", "lista", "esperaDesde"}
 
 
 def test_the_simulation_adds_up_money_and_stock_and_changes_nothing(shop: Shop) -> None:
-    steps = plan(shop.outage(2), Choice.RETRY)
+    steps = plan(outage(shop, 2), Choice.RETRY)
     assert steps == [Step("refund_held", 2, 2 * AMOUNT), Step("release", 2 * UNITS), Step("ends_undone", 2)]
     ran = cesta("retry", "--cause", "gateway_silent", *WHO, "--dry-run")
     assert ran.exit_code == 0
@@ -152,7 +117,7 @@ def test_the_simulation_adds_up_money_and_stock_and_changes_nothing(shop: Shop) 
 )
 def test_a_decision_that_would_hide_something_is_refused(shop: Shop, answer: Answer, code: str) -> None:
     with pytest.raises(CaseRefusedError) as refused:
-        decide(shop.target, shop.outage(), answer)
+        decide(shop.target, outage(shop), answer)
     assert (refused.value.code, shop.tables[DECISIONS]) == (code, {})
 
 
@@ -170,38 +135,38 @@ def test_an_order_that_the_saga_could_not_close_is_refused(
     shop.order(status=status)
     shop.execution(status=execution)
     with pytest.raises(CaseRefusedError) as refused:
-        shop.carry_out(CLOSE)
+        carry_out(shop, CLOSE)
     assert refused.value.code == code
 
 
 def test_a_retry_does_not_undo_an_order_that_only_waits_in_the_queue(shop: Shop) -> None:
     shop.order()
     with pytest.raises(CaseRefusedError, match="waits for no decision"):
-        shop.carry_out(RETRY)
+        carry_out(shop, RETRY)
 
 
 def test_an_unpaid_order_is_not_shipped_with_its_debt_on_no_list(shop: Shop) -> None:
-    shop.place(card="tok-captura-indisponivel")
+    place(shop, card="tok-captura-indisponivel")
     with pytest.raises(CaseRefusedError, match="until the customer has paid"):
-        shop.carry_out(CLOSE)
-    assert shop.carry_out(replace(CLOSE, left_open=())) is Progress.DONE
+        carry_out(shop, CLOSE)
+    assert carry_out(shop, replace(CLOSE, left_open=())) is Progress.DONE
     assert describe(read_order(shop.target, ORDER), shop.target).money_account.total.code == "waived"
 
 
 def test_a_dead_order_that_was_paid_in_another_way_is_closed_as_the_refusal_says(shop: Shop) -> None:
-    shop.place(card="tok-captura-indisponivel")
+    place(shop, card="tok-captura-indisponivel")
     shop.executions_of(ORDER)[0].end("ABORTED")
-    shop.goes_on()
+    shop.wait()
     close = replace(CLOSE, left_open=())
     with pytest.raises(CaseRefusedError, match="first cancel the payment"):
-        shop.carry_out(close)
+        carry_out(shop, close)
     shop.ask(f"/{shop.payments()[0]['id']}/cancel")
-    assert (shop.carry_out(RETRY), shop.carry_out(close), shop.money()) == (Progress.FAILED, Progress.DONE, 0)
+    assert (carry_out(shop, RETRY), carry_out(shop, close), shop.money()) == (Progress.FAILED, Progress.DONE, 0)
 
 
 def test_a_card_number_in_the_reason_is_written_nowhere(shop: Shop) -> None:
-    shop.outage()
-    shop.carry_out(replace(RETRY, why="card 4111 1111 1111 1111 called"))
+    outage(shop)
+    carry_out(shop, replace(RETRY, why="card 4111 1111 1111 1111 called"))
     assert "4111 1111" not in str(shop.tables)
     assert shop.order_row["justificativa"]["S"] == "card [card removed] called"
 
@@ -210,44 +175,44 @@ def test_a_card_number_in_the_reason_is_written_nowhere(shop: Shop) -> None:
 
 
 def test_a_group_is_carried_out_a_few_at_a_time_after_the_laptop_is_closed(shop: Shop) -> None:
-    shop.outage(AT_ONCE + 2)
+    outage(shop, AT_ONCE + 2)
     ran = cesta("retry", "--cause", "gateway_silent", *WHO, "--wait", "0", "--json")
     assert (ran.exit_code, json.loads(ran.stdout)["result"]) == (1, "running")
-    assert shop.waiting() == [], "nobody is asked to decide them again"
-    shop.goes_on(1)
+    assert waiting(shop) == [], "nobody is asked to decide them again"
+    shop.wait(1)
     assert shop.held() == 2 * AMOUNT
     assert "not begun: 2, under way: 20" in cesta("list").output
-    shop.goes_on()
+    shop.wait()
     assert (shop.held(), shop.stock_now()[0], shop.notices(), broken_at_rest(shop)) == (0, STOCK, [], [])
     assert {row["responsavel"]["S"] for row in shop.tables[ORDERS].values()} == {"ana"}
 
 
 def test_a_stopped_decision_leaves_the_other_orders_as_cases(shop: Shop) -> None:
-    decision = decide(shop.target, shop.outage(AT_ONCE + 1), RETRY)
-    shop.goes_on(1)
+    decision = decide(shop.target, outage(shop, AT_ONCE + 1), RETRY)
+    shop.wait(1)
     assert cesta("stop", decision.id, "--by", "bia").exit_code == 0
-    shop.goes_on()
+    shop.wait()
     assert shop.progress(decision) == [*[Progress.DONE] * AT_ONCE, Progress.QUEUED]
-    assert (len(shop.waiting()), read_cases(shop.target).decisions, broken_at_rest(shop)) == (1, [], [])
+    assert (len(waiting(shop)), read_cases(shop.target).decisions, broken_at_rest(shop)) == (1, [], [])
     assert cesta("stop", decision.id, "--by", "bia").exit_code == 1
 
 
 def test_a_decision_waits_for_a_whole_minute_of_answers_from_the_gateway(shop: Shop) -> None:
-    decision = decide(shop.target, shop.outage(), RETRY, when_back=True)
+    decision = decide(shop.target, outage(shop), RETRY, when_back=True)
     # Two good stretches, each shorter than a minute.
     shop.befalls(LOOK_UP, *[None] * 20, *[Moment.REQUEST_LOST] * 2)
-    shop.whole_run()
+    whole_run(shop)
     assert shop.progress(decision) == [Progress.QUEUED]
-    shop.whole_run()
-    shop.goes_on()
+    whole_run(shop)
+    shop.wait()
     assert (shop.progress(decision), shop.held()) == ([Progress.DONE], 0)
 
 
 def test_one_payment_that_cannot_be_looked_up_does_not_hold_up_its_group(shop: Shop) -> None:
-    decision = decide(shop.target, shop.outage(2), RETRY, when_back=True)
+    decision = decide(shop.target, outage(shop, 2), RETRY, when_back=True)
     shop.order_row["cobranca"]["M"]["gateway"] = {"S": "stripe/gone"}
-    shop.whole_run()
-    shop.goes_on()
+    whole_run(shop)
+    shop.wait()
     assert shop.progress(decision) == [Progress.FAILED, Progress.DONE]
 
 
@@ -261,72 +226,72 @@ def test_the_largest_decision_fits_into_one_item(shop: Shop) -> None:
 
 
 def test_an_order_that_fails_again_is_a_new_case_which_an_old_decision_does_not_reach(shop: Shop) -> None:
-    seen = shop.outage()
-    shop.down = True
-    assert shop.carry_out(RETRY) is Progress.FAILED
+    seen = outage(shop)
+    fail_undoing(shop)
+    assert carry_out(shop, RETRY) is Progress.FAILED
     late = decide(shop.target, seen, CLOSE)
-    shop.goes_on()
+    shop.wait()
     assert shop.progress(late) == [Progress.CHANGED]
-    assert [case.since for case in shop.waiting()] == [seen[0].since]
+    assert [case.since for case in waiting(shop)] == [seen[0].since]
     assert shop.notices(), "the alarm goes on"
 
 
 @pytest.mark.parametrize("dead", [False, True])
 def test_of_two_people_who_decide_at_once_the_second_hears_that_nothing_was_done(shop: Shop, dead: bool) -> None:
-    shop.outage()
+    outage(shop)
     if dead:
         shop.executions_of(ORDER)[0].end("ABORTED")
-        shop.goes_on()
-    seen = shop.waiting()
+        shop.wait()
+    seen = waiting(shop)
     first, second = decide(shop.target, seen, RETRY, key="a"), decide(shop.target, seen, CLOSE, key="b")
-    shop.goes_on()
+    shop.wait()
     assert (shop.progress(first), shop.progress(second)) == ([Progress.DONE], [Progress.CHANGED])
     assert (shop.status(ORDER), len(shop.executions_of(ORDER))) == (Status.FALHOU_COMPENSADO, 1 + dead)
 
 
 def test_a_decider_that_dies_after_answering_is_followed_by_one_that_tells_the_truth(shop: Shop) -> None:
-    shop.outage()
+    outage(shop)
     shop.befalls("send_task_success", Moment.DIES_AFTER)
-    assert shop.carry_out(RETRY) is Progress.DONE
+    assert carry_out(shop, RETRY) is Progress.DONE
     assert shop.times("send_task_success") == 1
 
 
 def test_a_retry_that_failed_takes_no_credit_for_the_closing_that_followed(shop: Shop) -> None:
-    retry = decide(shop.target, shop.outage(), RETRY)
-    shop.down = True
-    shop.goes_on(30)
+    retry = decide(shop.target, outage(shop), RETRY)
+    fail_undoing(shop)
+    shop.wait(30)
     assert decisions(shop.target).hold(retry.id, now=shop.now, until=int(shop.now) + 90 * MINUTE)
-    shop.goes_on()
-    assert (shop.carry_out(CLOSE), shop.progress(retry)) == (Progress.DONE, [Progress.FAILED])
+    shop.wait()
+    assert (carry_out(shop, CLOSE), shop.progress(retry)) == (Progress.DONE, [Progress.FAILED])
 
 
 def test_a_second_run_leaves_alone_what_the_first_one_holds(shop: Shop) -> None:
-    decision = decide(shop.target, shop.outage(), RETRY)
+    decision = decide(shop.target, outage(shop), RETRY)
     assert decisions(shop.target).hold(decision.id, now=shop.now, until=int(shop.now) + TIMEOUT_SECONDS)
-    shop.goes_on(TIMEOUT_SECONDS - 1)
+    shop.wait(TIMEOUT_SECONDS - 1)
     assert shop.progress(decision) == [Progress.QUEUED]
 
 
 def test_an_order_whose_token_is_wrong_stays_a_case_and_can_be_resumed(shop: Shop) -> None:
-    shop.outage()
+    outage(shop)
     shop.order_row["tokenDoCaso"] = {"S": "from a backup"}
-    assert shop.carry_out(RETRY) is Progress.UNDELIVERED
-    assert len(shop.waiting()) == 1
+    assert carry_out(shop, RETRY) is Progress.UNDELIVERED
+    assert len(waiting(shop)) == 1
     shop.executions_of(ORDER)[0].end("ABORTED")
-    shop.goes_on()
-    assert shop.carry_out(RETRY) is Progress.DONE
+    shop.wait()
+    assert carry_out(shop, RETRY) is Progress.DONE
 
 
 @pytest.mark.parametrize("detail", [None, "not JSON", '{"Error": 3}', '{"Error": "ErroInesperado"}'])
 def test_a_dead_order_is_resumed_without_the_reconciler_whatever_its_row_says(shop: Shop, detail: str | None) -> None:
     shop.paid_order().update({"detalhe": {"S": detail}} if detail else {})
     shop.execution(status="FAILED")
-    assert (shop.carry_out(RETRY), shop.held()) == (Progress.DONE, 0)
+    assert (carry_out(shop, RETRY), shop.held()) == (Progress.DONE, 0)
 
 
 @pytest.mark.parametrize(("call", "result"), [("put_item", "unknown"), ("invoke", "unknown"), ("get_item", "running")])
 def test_ctrl_c_during_a_decision_says_what_is_known_of_it(shop: Shop, call: str, result: str) -> None:
-    shop.outage()
+    outage(shop)
     shop.before("put_item", lambda: shop.after(call, _ctrl_c))
     ran = cesta("retry", ORDER, *WHO, "--json")
     assert (ran.exit_code, json.loads(ran.stdout)["result"]) == (1, result)
@@ -343,16 +308,16 @@ def _ctrl_c() -> None:
 def test_what_a_closed_case_left_open_is_listed_until_it_is_settled(
     shop: Shop, sold: bool, stock: tuple[int, str]
 ) -> None:
-    shop.outage()
-    assert shop.carry_out(CLOSE) is Progress.DONE
-    shop.goes_on(2 * DAY)
+    outage(shop)
+    assert carry_out(shop, CLOSE) is Progress.DONE
+    shop.wait(2 * DAY)
     shop.reconcile()
     assert "closed by bia with R$140.00 and 2 units left open" in cesta("list").output
-    assert (shop.waiting(), shop.notices()) == ([], [])
+    assert (waiting(shop), shop.notices()) == ([], [])
     with pytest.raises(CaseRefusedError, match="cesta cases settle"):
-        shop.carry_out(RETRY)
+        carry_out(shop, RETRY)
     shop.befalls("update_item", None, Moment.DIES_AFTER)
-    assert shop.carry_out(replace(SETTLE, sold=sold)) is Progress.DONE
+    assert carry_out(shop, replace(SETTLE, sold=sold)) is Progress.DONE
     assert (read_cases(shop.target).left_open, shop.stock_now()) == ([], stock)
     view = describe(read_order(shop.target, ORDER), shop.target)
     assert (view.money.code, view.stock.code, view.next.action) == (
@@ -364,21 +329,21 @@ def test_what_a_closed_case_left_open_is_listed_until_it_is_settled(
 
 
 def test_a_debt_that_is_found_again_says_that_it_was_settled_and_takes_no_old_decision(shop: Shop) -> None:
-    shop.place(card="tok-cobranca-muito-tardia")
-    shop.carry_out(CLOSE)
+    place(shop, card="tok-cobranca-muito-tardia")
+    carry_out(shop, CLOSE)
     seen = read_cases(shop.target).left_open
-    shop.carry_out(SETTLE)
+    carry_out(shop, SETTLE)
     shop.reconcile()
-    shop.carry_out(CLOSE)
+    carry_out(shop, CLOSE)
     late = decide(shop.target, seen, SETTLE)
-    shop.goes_on()
+    shop.wait()
     assert shop.progress(late) == [Progress.CHANGED]
     assert 'It was settled once before: "paid by Pix"' in cesta("list").output
 
 
 def test_the_units_of_a_confirmed_order_never_go_back_on_sale(shop: Shop) -> None:
-    shop.place(EfetivarReserva="antes")
-    assert (shop.carry_out(CLOSE), shop.carry_out(SETTLE)) == (Progress.DONE, Progress.DONE)
+    place(shop, EfetivarReserva="antes")
+    assert (carry_out(shop, CLOSE), carry_out(shop, SETTLE)) == (Progress.DONE, Progress.DONE)
     assert shop.stock_now() == (STOCK - UNITS, "EFETIVADA")
 
 
@@ -387,8 +352,8 @@ def test_what_turns_up_in_a_closed_order_is_not_undone_behind_a_person_s_back(sh
     shop.reserved()
     shop.reconcile()
     with pytest.raises(CaseRefusedError, match="was closed by a person"):
-        shop.carry_out(RETRY)
-    assert shop.carry_out(CLOSE) is Progress.DONE
+        carry_out(shop, RETRY)
+    assert carry_out(shop, CLOSE) is Progress.DONE
     assert [case.order for case in read_cases(shop.target).left_open] == [ORDER]
 
 
@@ -396,13 +361,13 @@ def test_what_turns_up_in_a_closed_order_is_not_undone_behind_a_person_s_back(sh
 
 
 def test_a_notice_stays_until_a_person_discards_it_and_a_call_cannot_be_discarded(shop: Shop) -> None:
-    shop.outage()
+    outage(shop)
     assert cesta("discard", ORDER).exit_code == 1
     died = {"detail": {"executionArn": f"{RESUMPTION.replace('stateMachine', 'execution')}:p-9-c1"}}
     bodies: list[Any] = [{"requestPayload": {"source": "aws.events"}}, {"requestPayload": died}, {"pedidoId": "gone"}]
     for body in (Difference(ORDER, Mismatch.OTHER_AMOUNT, "pi_1").message(), "not JSON", *map(json.dumps, bodies)):
         shop.sqs.put(HUMAN, body)
-    shop.carry_out(RETRY)
+    carry_out(shop, RETRY)
     strays = json.loads(cesta("list", "--json").output)["strays"]
     assert [stray["id"] for stray in strays] == [ORDER, "m-4", "m-5", "p-9", "gone"]
     assert [stray["id"] for stray in strays if stray["harmless"]] == ["m-5"]

@@ -1,61 +1,35 @@
 """What people see of an order of the Express lane, which has no history, and what they may decide about it."""
 
-import html
-from datetime import UTC, datetime
-
 import pytest
 
 from handlers.common.environment import GATEWAY_WAIT_MINUTES, WAREHOUSE
 from handlers.deciding.decisions import Choice
-from infra.local.gateway.answers import UNAVAILABLE
 from infra.ops.cases.case import case_of
 from infra.ops.errors import CaseRefusedError
 from infra.ops.lab.scenes import scenes_of
-from infra.ops.orders.describe import describe
 from infra.ops.orders.order import read_order
 from infra.ops.orders.way import OUT, STATIONS
-from infra.ops.panel.app import create_app
 from infra.ops.phrases.words import PORTUGUESE, Words
-from tests.inprocess.functions import CREATED, installed
+from tests.inprocess.functions import CREATED
 from tests.inprocess.world import DAY, Order
-from tests.kit.panel import HOME, AnybodyAs
-from tests.kit.shop import ONE, Shop
-from tests.kit.stories import stack_of
+from tests.kit.panel import page
+from tests.kit.shop import ONE, GatewayDown, Shop
+
+pytestmark = pytest.mark.usefixtures("here")
 
 STEPS = [state for state, station in STATIONS.items() if station in OUT]
 SOLD = dict.fromkeys(OUT, "done")
 
 
-@pytest.fixture(autouse=True)
-def _functions():
-    with installed() as here:
-        Seen.here = here
-        yield
+def scenes(shop):
+    return [scene.code for scene in scenes_of(read_order(shop.target, "p-1"))]
 
 
-class Seen(Shop):
-    def __init__(self, **options):
-        super().__init__(**{"express": True, **options})
-        self.here.world = self
-
-    @property
-    def view(self):
-        return describe(read_order(self.target, "p-1"), self.target, datetime.fromtimestamp(self.now, UTC))
-
-    @property
-    def scenes(self):
-        return [scene.code for scene in scenes_of(read_order(self.target, "p-1"))]
-
-    def lose_every_message(self):
-        for _ in range(2):
-            self.wait(DAY)
-            self.reconcile()
-            self.sqs.queues[CREATED].messages.clear()
-
-    def page(self):
-        self.clients["cloudwatch"] = stack_of(None).cloudwatch
-        client = create_app(self.target, AnybodyAs(4680, "joana")).test_client()
-        return html.unescape(client.get("/orders/p-1", base_url=HOME, query_string={"lang": "pt"}).text)
+def lose_every_message(shop):
+    for _ in range(2):
+        shop.wait(DAY)
+        shop.reconcile()
+        shop.sqs.queues[CREATED].messages.clear()
 
 
 def said(view):
@@ -63,7 +37,7 @@ def said(view):
 
 
 def stopped_before(step):
-    shop = Seen(stops_in=[step])
+    shop = Shop(express=True, stops_in=[step])
     shop.sell()
     return shop
 
@@ -87,15 +61,15 @@ def up_to(step, mark):
 def test_support_and_the_lab_say_the_same_on_either_lane(card, faults):
     seen = []
     for express in (False, True):
-        shop = Seen(express=express)
+        shop = Shop(express=express)
         shop.sell(card, **faults)
         assert bool(shop.view.express_at) == express
-        seen.append((said(shop.view), shop.scenes))
+        seen.append((said(shop.view), scenes(shop)))
     assert seen[0] == seen[1]
 
 
 def test_a_sale_shows_only_the_times_that_its_row_has():
-    shop = Seen()
+    shop = Shop(express=True)
     shop.sell()
     view = shop.view
     assert [(line.code, line.state) for line in view.timeline] == [
@@ -114,8 +88,8 @@ def test_an_order_between_two_steps_is_nobody_s_to_decide_and_sells_if_its_run_d
     assert (view.next.action, view.next.code, view.waiting) == ("wait", "express", None)
     assert (view.stop.code, view.stop.state, view.way.marks) == ("in", step, up_to(step, "now"))
     assert view.verdict == ("confirmed" if view.status == "CONFIRMADO" else "running")
-    assert "está na via expressa" in shop.page()
-    assert shop.scenes == ["placed"], "the Standard machine may yet tell them otherwise"
+    assert "está na via expressa" in page(shop.target, "/orders/p-1", "pt")
+    assert scenes(shop) == ["placed"], "the Standard machine may yet tell them otherwise"
     with pytest.raises(CaseRefusedError, match="working"):
         case_of(read_order(shop.target, "p-1"))
     shop.rounds()
@@ -126,22 +100,22 @@ def test_an_order_between_two_steps_is_nobody_s_to_decide_and_sells_if_its_run_d
 @pytest.mark.parametrize("step", STEPS)
 def test_a_case_without_an_execution_says_where_it_stopped_and_can_be_resumed(step):
     shop = stopped_before(step)
-    shop.lose_every_message()
+    lose_every_message(shop)
     view, confirmed = shop.view, shop.view.status == "CONFIRMADO"
     assert (view.next.action, view.support, view.executions) == ("decide", "remind", [])
     assert (view.stop.code, view.stop.state, view.way.marks) == ("stopped", step, up_to(step, "wait"))
     assert (view.next.code == "decide_take") == (step == "CapturarPagamento"), "retrying it takes money"
-    assert shop.scenes[-1] == "asks"
+    assert scenes(shop)[-1] == "asks"
     shop.decide(Choice.RETRY)
     marks = shop.view.way.marks
     assert (shop.view.verdict, shop.view.next.code) == ("confirmed" if confirmed else "undone", "all_well")
     assert marks == SOLD if confirmed else marks["undone"] == "back"
     assert (marks.get("charge") == "undone") == (step == "ConfirmarPedido")
-    assert shop.scenes[-1] == shop.view.status
+    assert scenes(shop)[-1] == shop.view.status
 
 
 def test_an_approval_that_both_machines_saw_is_told_once():
-    shop = Seen()
+    shop = Shop(express=True)
     shop.sell(ConfirmarPedido="antes")
     assert [line.state for line in shop.view.timeline].count("CobrarPagamento") == 1
     assert shop.view.stock_account.entries[0].at is None, "the Standard machine only found the reservation"
@@ -149,8 +123,8 @@ def test_an_approval_that_both_machines_saw_is_told_once():
 
 def test_an_order_that_meets_an_outage_waits_for_the_gateway_and_for_nobody_else(monkeypatch):
     monkeypatch.setenv(GATEWAY_WAIT_MINUTES, "720")
-    shop = Seen()
-    shop.gateway.request = lambda *_: UNAVAILABLE
+    shop = Shop(express=True)
+    GatewayDown(shop)
     for order_id in ("p-1", "p-2", "p-3", "p-4", "p-5"):
         shop.post(Order(order_id, ONE))
     shop.wait()
@@ -160,7 +134,7 @@ def test_an_order_that_meets_an_outage_waits_for_the_gateway_and_for_nobody_else
 
 def test_a_shipped_order_keeps_its_way(monkeypatch):
     monkeypatch.setenv(WAREHOUSE, "true")
-    shop = Seen()
+    shop = Shop(express=True)
     shop.sell()
     shop.pack()
     assert (shop.view.timeline[-1].code, shop.view.way.marks, shop.view.stop.code) == ("packing", SOLD, "finished")
@@ -176,19 +150,19 @@ def test_a_step_that_fails_after_express_has_confirmed_does_not_spoil_the_way():
 
 
 def test_a_cancellation_does_not_hide_the_way_or_the_time_of_the_sale():
-    shop = Seen()
+    shop = Shop(express=True)
     shop.sell()
     sold = shop.view.ended
     assert shop.support_cancels(ONE).name == "DONE"
     assert (shop.view.verdict, shop.view.way.marks) == ("partly_cancelled", SOLD)
-    assert f"Vendido: {Words(PORTUGUESE).clock(sold)}" in shop.page()
+    assert f"Vendido: {Words(PORTUGUESE).clock(sold)}" in page(shop.target, "/orders/p-1", "pt")
 
 
 def test_an_unpaid_order_is_cancelled_only_once_it_is_a_case():
     shop = stopped_before("CapturarPagamento")
     with pytest.raises(CaseRefusedError, match="has a saga or a case open"):
         shop.proposal()
-    shop.lose_every_message()
+    lose_every_message(shop)
     assert shop.support_cancels().name == "DONE"
     view = shop.view
     assert (view.verdict, view.next.code) == ("cancelled", "all_well")
@@ -196,7 +170,7 @@ def test_an_unpaid_order_is_cancelled_only_once_it_is_a_case():
 
 
 def test_at_no_moment_of_a_sale_is_a_person_asked():
-    shop = Seen(interleaved=True)
+    shop = Shop(express=True, interleaved=True)
     shop.post(Order())
     stations = []
     while shop.happen():

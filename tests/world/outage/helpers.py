@@ -1,20 +1,10 @@
-import json
-
 from botocore.exceptions import ClientError
 
-from tests.inprocess.functions import API, gateway_event
 from tests.inprocess.promises import broken_at_rest
 
 
 def text(world, attribute, order_id="p-1"):
     return world.row(order_id).get(attribute, {}).get("S")
-
-
-def get(world, order_id="p-1"):
-    event = gateway_event("GET", "/pedidos/{pedidoId}", parameters={"pedidoId": order_id})
-    process = world.invoke(API, order_id, event, lambda _: None)
-    process.start()
-    return json.loads(process.outcome.value["body"])
 
 
 def all_sold(shop):

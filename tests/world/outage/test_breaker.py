@@ -5,11 +5,12 @@ from dataclasses import replace
 import pytest
 
 from handlers.outage.circuits import FAILURES_TO_OPEN, Circuits
+from tests.inprocess.cancelling import get
 from tests.inprocess.functions import BREAKER
 from tests.inprocess.promises import broken_at_rest
 from tests.inprocess.traffic import FAILS
 from tests.inprocess.world import DAY, HOUR, MINUTE, START
-from tests.world.outage.helpers import all_sold, deny, get
+from tests.world.outage.helpers import all_sold, deny
 
 
 def is_open(shop):

@@ -18,13 +18,15 @@ from infra.local.gateway.answers import UNAVAILABLE
 from infra.order_saga.kept import in_flight
 from tests.exhaustive.crash.scenarios import SCENARIOS, Scenario, run
 from tests.gateway.without_fence import WithoutFence
+from tests.inprocess.cancelling import get
 from tests.inprocess.functions import DEFINITIONS, HERE, HUMAN, MACHINE, RESOURCES, STOCK_TABLE
 from tests.inprocess.person import cases, decide
 from tests.inprocess.process import Moment
-from tests.inprocess.promises import Watch, broken_at_rest, reservations
-from tests.inprocess.world import DAY, HOUR, MINUTE, START, Order, World
-from tests.world.crashes.test_tokens_as_documented import CASES
-from tests.world.outage.helpers import deny, get, text
+from tests.inprocess.promises import broken_at_rest, reservations
+from tests.inprocess.world import DAY, HOUR, MINUTE, START, Order
+from tests.kit.documented_cards import CASES
+from tests.kit.shop import GatewayDown, Shop
+from tests.world.outage.helpers import deny, text
 
 pytestmark = pytest.mark.usefixtures("shop")
 
@@ -32,32 +34,32 @@ PREPARE, AUTHORISE, CAPTURE = 1, 2, 3
 UNDONE = {"ConfirmarPedido": "antes"}
 
 
-class Outage(World):
+class Outage(Shop):
     """The order is posted, and the gateway goes down at its ``nth`` request, which it may still have ``applied``."""
 
     def __init__(self, nth=PREPARE, seconds=HOUR, order=None, *, applied=False, answer=UNAVAILABLE, **more):
         super().__init__(**more)
-        HERE.world = self
-        self.watch, self.requests, self.back_at, ask = Watch(self), 0, 0, self.gateway.request
+        self.requests, self.back_at = 0, 0
 
-        def request(*sent):
+        def from_the_nth(request):
             self.requests += 1
             if self.requests == nth:
                 self.back_at = self.now + seconds
                 if applied:
-                    ask(*sent)
-            return answer if self.now < self.back_at else ask(*sent)
+                    request.carry_out()
+            return self.now < self.back_at
 
-        self.gateway.request = request
-        self.post(order or Order())
+        GatewayDown(self, from_the_nth, answer)
+        self.accept(order or Order())
 
-    def after(self, seconds):
+    def until(self, seconds=2 * HOUR):
+        """Time passes, up to so long after the POST."""
         self.settle(START + seconds)
-        return self.status("p-1"), text(self, "lista")
+        return self
 
-    def ends(self, status, within=2 * HOUR):
-        assert self.after(within) == (status, None), self.told()
-        assert self.watch.broken + broken_at_rest(self) == []
+    @property
+    def standing(self):
+        return self.status("p-1"), text(self, "lista")
 
 
 @pytest.mark.parametrize("applied", [False, True])
@@ -74,12 +76,12 @@ class Outage(World):
 )
 def test_at_whichever_request_it_begins_the_order_ends_as_without_it(order, applied):
     calm = Outage(None, order=order)
-    status, _ = calm.after(HOUR)
+    status, _ = calm.until(HOUR).standing
     assert calm.requests >= 2
     for nth in range(1, calm.requests + 1):
         world = Outage(nth, order=order, applied=applied)
-        assert world.after(HOUR)[1] == "GATEWAY"
-        world.ends(status)
+        assert world.until(HOUR).standing[1] == "GATEWAY"
+        world.until().ends(status)
         assert text(world, "motivo") == text(calm, "motivo")
         assert not world.sqs.queues[HUMAN].messages
 
@@ -105,122 +107,122 @@ def test_trouble_that_is_no_outage_ends_as_always(scenario):
 @pytest.mark.parametrize("moment", [Moment.DIES_BEFORE, Moment.DIES_AFTER, Moment.ANSWER_LOST, Moment.LATE])
 def test_a_fault_at_any_call_of_a_step_that_waits_loses_no_sale(nth, moment):
     calm = Outage(nth, seconds=1)
-    calm.ends("CONFIRMADO")
+    calm.until().ends("CONFIRMADO")
     for call in (call for call in calm.calls if call.function.endswith("Pagamento")):
-        Outage(nth, seconds=1, fault_of={call: moment}.get).ends("CONFIRMADO")
+        Outage(nth, seconds=1, fault_of={call: moment}.get).until().ends("CONFIRMADO")
 
 
 @pytest.mark.parametrize("nth", [PREPARE, AUTHORISE])
 def test_the_customer_is_told_not_to_order_again(nth):
     world = Outage(nth)
-    world.after(MINUTE)
+    world.until(MINUTE)
     assert "não faça o pedido de novo" in get(world)["mensagem"]
     assert "podeRefazer" not in get(world)
-    world.ends("CONFIRMADO")
+    world.until().ends("CONFIRMADO")
     assert "fora do ar" not in get(world)["mensagem"]
 
 
 def test_a_reserved_price_holds_through_two_changes():
     world = Outage()
-    world.after(MINUTE)
+    world.until(MINUTE)
     prices = {"precoAnteriorCentavos": {"N": "7100"}, "precoCentavos": {"N": "7200"}}
     world.tables[STOCK_TABLE]["sku-abc"].update(prices, precoDesde={"S": iso(world.now)})
-    world.ends("CONFIRMADO")
+    world.until().ends("CONFIRMADO")
 
 
 def test_a_mark_that_arrives_after_the_end_is_refused():
     first_mark = ("CobrarPagamento", 0, "update_item")
     world = Outage(fault_of=lambda c: Moment.LATE if (c.function, c.invocation, c.name) == first_mark else None)
     world.late_seconds = 1.5 * HOUR
-    world.ends("CONFIRMADO")
+    world.until().ends("CONFIRMADO")
     assert "and is refused" in world.told()
 
 
 def test_an_order_that_cannot_be_marked_waits_all_the_same():
     world = Outage()
     deny(world, "update_item", lambda request: {"S": "GATEWAY"} in request["ExpressionAttributeValues"].values())
-    assert world.after(HOUR) == ("RECEBIDO", None)
-    world.ends("CONFIRMADO")
+    assert world.until(HOUR).standing == ("RECEBIDO", None)
+    world.until().ends("CONFIRMADO")
 
 
 def test_an_execution_that_is_stopped_while_it_waits_becomes_a_case():
     world = Outage()
-    world.after(MINUTE)
+    world.until(MINUTE)
     world.executions_of("p-1")[0].end("ABORTED")
-    assert world.after(HOUR) == ("REQUER_INTERVENCAO_HUMANA", "ESPERA")
+    assert world.until(HOUR).standing == ("REQUER_INTERVENCAO_HUMANA", "ESPERA")
     assert broken_at_rest(world) == []
 
 
 def test_a_token_that_expired_meanwhile_is_called_so():
     world = Outage(order=Order(card_token="tok-inexistente"))
-    world.ends("FALHOU_COMPENSADO")
+    world.until().ends("FALHOU_COMPENSADO")
     assert get(world)["motivoRecusa"] == "token_vencido"
 
 
 def test_the_same_post_with_a_new_token_saves_the_sale():
     world = Outage(order=Order(card_token="tok-inexistente"))
-    world.after(10 * MINUTE)
+    world.until(10 * MINUTE)
     world.post(Order())
-    world.ends("CONFIRMADO")
+    world.until().ends("CONFIRMADO")
 
 
 @pytest.mark.parametrize(("minutes", "scale"), [(720, 1), (1200, 1), (30, 1), (720, 0.05)])
 def test_when_its_time_is_over_the_order_is_cancelled_and_the_stock_returns(minutes, scale):
     with patch.dict(os.environ, {environment.GATEWAY_WAIT_MINUTES: str(minutes), environment.TIME_SCALE: str(scale)}):
         world = Outage(seconds=30 * HOUR)
-        assert world.after(minutes * scale * MINUTE) == ("RECEBIDO", "GATEWAY")
-        world.ends("FALHOU_COMPENSADO", within=(minutes * scale + 6) * MINUTE)
+        assert world.until(minutes * scale * MINUTE).standing == ("RECEBIDO", "GATEWAY")
+        world.until((minutes * scale + 6) * MINUTE).ends("FALHOU_COMPENSADO")
     assert text(world, "motivo") == "GatewayIndisponivelError"
     assert not reservations(world)["p-1"].is_active
 
 
 def test_with_the_shortest_waits_the_order_still_ends_with_a_known_reason():
     world = Outage(seconds=DAY, jitter=0.01)
-    world.ends("FALHOU_COMPENSADO")
+    world.until().ends("FALHOU_COMPENSADO")
     assert text(world, "motivo") == "GatewayIndisponivelError"
 
 
 @pytest.mark.parametrize(("nth", "end"), [(AUTHORISE, "FALHOU_COMPENSADO"), (CAPTURE, "CONFIRMADO")])
 def test_a_payment_becomes_a_case_after_a_day_and_waits_again_when_it_is_retried(nth, end):
     world = Outage(nth, 30 * HOUR, jitter=1)
-    assert world.after(DAY)[1] == "GATEWAY"
-    assert world.after(25 * HOUR)[1] == "ESPERA"
+    assert world.until(DAY).standing[1] == "GATEWAY"
+    assert world.until(25 * HOUR).standing[1] == "ESPERA"
     assert text(world, "causa") == "GatewayIndisponivelError"
     assert broken_at_rest(world) == []
     assert decide(world, "p-1", Choice.RETRY)
-    assert world.after(29 * HOUR)[1] == "GATEWAY"
-    world.ends(end, within=31 * HOUR)
+    assert world.until(29 * HOUR).standing[1] == "GATEWAY"
+    world.until(31 * HOUR).ends(end)
 
 
 def test_a_dead_order_that_is_resumed_during_the_outage_waits_too():
     world = Outage(AUTHORISE, 3 * HOUR)
-    world.after(MINUTE)
+    world.until(MINUTE)
     world.executions_of("p-1")[0].end("ABORTED")
-    world.after(10 * MINUTE)
+    world.until(10 * MINUTE)
     assert decide(world, "p-1", Choice.RETRY)
-    assert world.after(2 * HOUR) == ("COMPENSANDO", "GATEWAY")
-    world.ends("FALHOU_COMPENSADO", within=4 * HOUR)
+    assert world.until(2 * HOUR).standing == ("COMPENSANDO", "GATEWAY")
+    world.until(4 * HOUR).ends("FALHOU_COMPENSADO")
 
 
 def test_a_waiting_capture_is_no_case_and_the_alarm_lasts_as_long_as_it_waits():
     world, seen = Outage(CAPTURE, 6 * HOUR, jitter=1), {}
     with patch("handlers.common.metrics._write", lambda metric, value, *_: seen.update({metric: value})):
-        world.after(20)
+        world.until(20)
         world.round()
         assert seen[Metric.ORDERS_WAITING] == 0
-        world.after(3 * MINUTE)
+        world.until(3 * MINUTE)
         assert seen[Metric.ORDERS_WAITING] == 1
-        world.after(5 * HOUR)
+        world.until(5 * HOUR)
         world.round()
         assert (seen[Metric.ORDERS_WAITING], seen[Metric.OLDEST_CASE_AGE], cases(world)) == (1, 0, {})
-        world.ends("CONFIRMADO", within=7 * HOUR)
+        world.until(7 * HOUR).ends("CONFIRMADO")
         world.round()
         assert seen[Metric.ORDERS_WAITING] == 0
 
 
 def test_a_good_round_reports_no_failures_so_that_their_alarm_ends_before_the_outages():
     world, seen = Outage(CAPTURE), {}
-    world.ends("CONFIRMADO")
+    world.until().ends("CONFIRMADO")
     with patch("handlers.common.metrics._write", lambda metric, value, *_: seen.update({metric: value})):
         world.round()
     assert seen[Metric.RECONCILIATIONS_FAILED] == 0
@@ -228,14 +230,14 @@ def test_a_good_round_reports_no_failures_so_that_their_alarm_ends_before_the_ou
 
 @pytest.mark.parametrize("nth", [PREPARE, AUTHORISE, CAPTURE])
 def test_a_refused_credential_is_waited_out(nth):
-    Outage(nth, answer=replace(UNAVAILABLE, status=401)).ends("CONFIRMADO")
+    Outage(nth, answer=replace(UNAVAILABLE, status=401)).until().ends("CONFIRMADO")
 
 
 @pytest.mark.parametrize(("nth", "mark"), [(PREPARE, None), (AUTHORISE, "ESPERA"), (CAPTURE, "ESPERA")])
 def test_an_execution_of_the_first_saga_never_hears_of_waiting(nth, mark):
     with patch.dict(DEFINITIONS, {MACHINE: in_flight()[0].definition("pedido", RESOURCES)}):
         world = Outage(nth)
-        assert world.after(HOUR)[1] == mark
+        assert world.until(HOUR).standing[1] == mark
     assert "GatewayForaDoArError" not in world.told()
     assert broken_at_rest(world) == []
 
@@ -243,16 +245,16 @@ def test_an_execution_of_the_first_saga_never_hears_of_waiting(nth, mark):
 def test_a_test_order_fails_at_once():
     units = {TEST_SKU_PREFIX + "a" * TEST_SKU_LETTERS: 1}
     world = Outage(order=Order(units=units), stock=units)
-    world.ends("FALHOU_COMPENSADO", within=MINUTE)
+    world.until(MINUTE).ends("FALHOU_COMPENSADO")
     assert text(world, "motivo") == "GatewayIndisponivelError"
 
 
 @pytest.mark.parametrize(("nth", "charged_at"), [(PREPARE, "simulator/b"), (AUTHORISE, "simulator")])
 def test_only_an_order_without_a_payment_moves_to_a_new_first_gateway(nth, charged_at):
     world = Outage(nth)
-    world.after(10 * MINUTE)
+    world.until(10 * MINUTE)
     with patch.dict(os.environ, {environment.GATEWAYS: "simulator/b,simulator"}):
-        world.ends("CONFIRMADO")
+        world.until().ends("CONFIRMADO")
     assert world.row("p-1")["cobranca"]["M"]["gateway"]["S"] == charged_at
 
 
@@ -273,6 +275,6 @@ def test_a_gateway_without_a_fence_is_charged_once(applied):
 
     gateway = Away(START)
     with patch.object(payments, "gateways", lambda: Gateways(("simulator",), lambda _: gateway)):
-        assert world.after(6 * HOUR) == ("RECEBIDO", "GATEWAY")
-        assert world.after(7 * HOUR) == ("CONFIRMADO", None)
+        assert world.until(6 * HOUR).standing == ("RECEBIDO", "GATEWAY")
+        assert world.until(7 * HOUR).standing == ("CONFIRMADO", None)
     assert (len(arrived), gateway.money()) == (1, Order().body()["valorCentavos"])

@@ -8,10 +8,11 @@ import pytest
 from handlers.common import environment
 from handlers.customer_wait.rows import Waits
 from handlers.order.basket import TEST_SKU_LETTERS, TEST_SKU_PREFIX
+from tests.inprocess.cancelling import get
 from tests.inprocess.functions import CREATED, CREATED_DLQ, ORDERS
 from tests.inprocess.promises import broken_at_rest, reservations
 from tests.inprocess.world import DAY, HOUR, MINUTE, START, Order
-from tests.world.outage.helpers import all_sold, deny, get
+from tests.world.outage.helpers import all_sold, deny
 
 LIMIT = 8
 

@@ -18,10 +18,10 @@ if TYPE_CHECKING:
 
     from chalice.app import Chalice
 
-    from tests.inprocess.scene import Scene
     from tests.inprocess.sqs import FakeSqs
     from tests.inprocess.stepfunctions import FakeStepFunctions
     from tests.kit.dynamo import FakeDynamo, Item
+    from tests.kit.shop import Shop
 
 URL = "https://abc.execute-api.us-east-1.amazonaws.com/api"
 TOKEN = "tok_segredo_9f2e"
@@ -32,6 +32,21 @@ BODY: Mapping[str, object] = {
     "valorCentavos": 4590,
     "cartaoToken": TOKEN,
 }
+
+
+JSON = {"Content-Type": "application/json"}
+KEY = JSON | {"Idempotency-Key": "clique-1"}
+WITHOUT_ID = {name: value for name, value in BODY.items() if name != "pedidoId"}
+
+
+def iam(name: str) -> dict[str, object]:
+    """The request context of a caller that signs its requests."""
+    return {"identity": {"userArn": f"arn:aws:sts::123456789012:assumed-role/{name}/sessao"}}
+
+
+def pool(identity: str) -> dict[str, object]:
+    role = "arn:aws:sts::123456789012:assumed-role/pool-auth/CognitoIdentityCredentials"
+    return {"identity": {"userArn": role, "cognitoIdentityId": identity}}
 
 
 def down(operation: str = "Operation") -> EndpointConnectionError:
@@ -66,10 +81,10 @@ class Answered:
 
 
 @dataclass
-class World:
-    """The front door and the starter in a scene; `log` has what they logged."""
+class ApiClient:
+    """The front door and the starter of a shop; `log` has what they logged."""
 
-    scene: Scene
+    shop: Shop
     log: io.StringIO = field(default_factory=io.StringIO)
 
     @property
@@ -78,19 +93,19 @@ class World:
 
     @property
     def rows(self) -> dict[str, Item]:
-        return self.scene.tables[ORDERS]
+        return self.shop.tables[ORDERS]
 
     @property
     def dynamo(self) -> FakeDynamo:
-        return self.scene.dynamo
+        return self.shop.dynamo
 
     @property
     def sqs(self) -> FakeSqs:
-        return self.scene.sqs
+        return self.shop.sqs
 
     @property
     def sfn(self) -> FakeStepFunctions:
-        return self.scene.machines
+        return self.shop.machines
 
     def post(
         self,
@@ -119,7 +134,7 @@ class World:
 
     def call(self, event: Mapping[str, object]) -> Answered:
         """The API's function, called as Lambda calls it."""
-        answer = self.scene.call(API, event)
+        answer = self.shop.call(API, event)
         return Answered(answer["statusCode"], answer["headers"], answer["body"])
 
     def start(self, *bodies: str) -> list[str]:
@@ -128,6 +143,6 @@ class World:
             {"messageId": f"m-{i}", "body": body, "receiptHandle": "r", "eventSource": "aws:sqs"}
             for i, body in enumerate(bodies)
         ]
-        answer = self.scene.call(STARTER, {"Records": records})
+        answer = self.shop.call(STARTER, {"Records": records})
         assert set(answer) == {"batchItemFailures"}
         return [failure["itemIdentifier"] for failure in answer["batchItemFailures"]]
