@@ -9,6 +9,7 @@ import subprocess
 import sys
 import zipfile
 from concurrent.futures import ThreadPoolExecutor
+from functools import cache
 from hashlib import sha256
 from importlib.metadata import version
 from typing import TYPE_CHECKING
@@ -25,6 +26,8 @@ if TYPE_CHECKING:
 
 
 PACKAGES = [HANDLERS, API]
+built = cache(build)
+"""This tree's zip, for the tests that only read it."""
 
 
 def copy_of_sources(folder: Path) -> Path:
@@ -104,7 +107,7 @@ def test_changed_requirements_are_installed_anew(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("package", PACKAGES, ids=lambda package: package.name)
 def test_entries_carry_nothing_of_the_machine_that_built_them(package: Package) -> None:
-    with zipfile.ZipFile(build(package)) as archive:
+    with zipfile.ZipFile(built(package)) as archive:
         entries = archive.infolist()
     assert [entry.filename for entry in entries] == sorted(entry.filename for entry in entries)
     assert {entry.date_time for entry in entries} == {(1980, 1, 1, 0, 0, 0)}
@@ -122,7 +125,7 @@ def python313() -> Path:
 
 @pytest.mark.parametrize("package", PACKAGES, ids=lambda package: package.name)
 def test_every_module_has_unchecked_bytecode_of_the_runtime(package: Package, python313: Path) -> None:
-    with zipfile.ZipFile(build(package)) as archive:
+    with zipfile.ZipFile(built(package)) as archive:
         headers = {archive.read(compiled(name))[:8] for name in archive.namelist() if name.endswith(".py")}
     # The magic number of all releases of 3.13, and PEP 552's flags: by hash, not checked.
     assert headers == {(3571).to_bytes(2, "little") + b"\r\n\x01\0\0\0"}
@@ -159,7 +162,7 @@ def test_a_source_that_lambda_could_not_compile_is_an_error_that_names_it(python
 
 @pytest.mark.parametrize("package", PACKAGES, ids=lambda package: package.name)
 def test_nothing_ships_that_a_function_does_not_need(package: Package) -> None:
-    names = names_in(build(package))
+    names = names_in(built(package))
     tops = {name.partition("/")[0] for name in names}
     # The SDK and what it brings are the runtime's: of two versions in one process, one was tried with neither.
     assert not tops & {"boto3", "botocore", "s3transfer", "jmespath", "urllib3", "dateutil", "six"}
@@ -186,7 +189,7 @@ def test_nothing_ships_that_a_function_does_not_need(package: Package) -> None:
 
 @pytest.mark.parametrize("package", PACKAGES, ids=lambda package: package.name)
 def test_what_scanners_and_lawyers_read_ships_too(package: Package) -> None:
-    names = names_in(build(package))
+    names = names_in(built(package))
     infos = {name.partition("/")[0] for name in names if ".dist-info/" in name}
     assert infos
     for info in infos:
@@ -211,9 +214,16 @@ def run_uv(*words: str) -> None:
     subprocess.run([uv.find_uv_bin(), *words], check=True, capture_output=True, text=True, timeout=300)
 
 
-def run_in_zip(python: Path, package: Package, folder: Path, code: str) -> str:
-    with zipfile.ZipFile(build(package)) as archive:
-        archive.extractall(folder)
+@pytest.fixture(scope="module")
+def unzipped(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """A folder for each package."""
+    folder = tmp_path_factory.mktemp("unzipped")
+    for package in PACKAGES:
+        shutil.unpack_archive(built(package), folder / package.name)
+    return folder
+
+
+def run_in_zip(python: Path, folder: Path, code: str) -> str:
     # -I: neither this folder nor PYTHONPATH may lend a module the zip lacks.
     script = f"import sys; sys.path.insert(0, {str(folder)!r}); {code}"
     done = subprocess.run(
@@ -238,15 +248,15 @@ def test_there_is_one_handler_per_step() -> None:
 
 @pytest.mark.parametrize("module", STEPS)
 def test_every_step_imports_from_its_zip_with_nothing_but_boto3(
-    module: str, lambda_python: Path, tmp_path: Path
+    module: str, lambda_python: Path, unzipped: Path
 ) -> None:
     code = f"from handlers.{module} import handler; print(callable(handler))"
-    assert run_in_zip(lambda_python, HANDLERS, tmp_path, code) == "True"
+    assert run_in_zip(lambda_python, unzipped / HANDLERS.name, code) == "True"
 
 
-def test_api_and_starter_import_from_their_zip_with_nothing_but_boto3(lambda_python: Path, tmp_path: Path) -> None:
+def test_api_and_starter_import_from_their_zip_with_nothing_but_boto3(lambda_python: Path, unzipped: Path) -> None:
     code = "import app; print(sorted(app.app.routes), callable(app.app), callable(app.starter))"
-    assert run_in_zip(lambda_python, API, tmp_path, code) == f"{sorted(load_app(API_DIR).routes)} True True"
+    assert run_in_zip(lambda_python, unzipped / API.name, code) == f"{sorted(load_app(API_DIR).routes)} True True"
 
 
 @pytest.mark.parametrize("package", PACKAGES, ids=lambda package: package.name)
