@@ -65,6 +65,7 @@ def _times(stack: EmbeddedStack, path: str) -> list[str]:
     for _ in range(_ROUNDS):
         # A new panel with new clients: it has read nothing.
         address = serve_beside(embedded(stack.endpoints()), choose_port(None, option=""))
+        urllib3.request("GET", f"{address}/health", timeout=60)  # it has started
         gc.collect()  # what the panels before it left is not this one's to clear away
         for times in (first, again):
             started = time.perf_counter()
