@@ -68,7 +68,7 @@ socket.socket.connect_ex = _guarded(socket.socket.connect_ex, "connect to a sock
 
 
 def _watched(item: pytest.Item):
-    if not item.nodeid.startswith("tests/") or item.nodeid.startswith((*SLOW, "tests/unit/", "tests/world/")):
+    if not item.nodeid.startswith("tests/") or item.nodeid.startswith(SLOW):
         return (yield)
     _watches.append(watch := _Watch(set(threading.enumerate()) - {threading.current_thread()}))
     try:

@@ -2,6 +2,8 @@
 
 import html
 
+from jinja2 import BytecodeCache
+
 from infra.ops.panel.app import create_app
 from infra.ops.panel.doors import Laptop
 
@@ -15,9 +17,31 @@ class AnybodyAs(Laptop):
         return self.person
 
 
+class _Compiled(BytecodeCache):
+    """Compiling the templates costs more than any page, so all panels of a run share the result."""
+
+    def __init__(self):
+        self._code = {}
+
+    def load_bytecode(self, bucket):
+        bucket.code = self._code.get(bucket.key)
+
+    def dump_bytecode(self, bucket):
+        self._code[bucket.key] = bucket.code
+
+
+_COMPILED = _Compiled()
+
+
+def panel_of(stack, person="joana"):
+    app = create_app(stack, AnybodyAs(4680, person))
+    app.jinja_env.bytecode_cache = _COMPILED
+    return app
+
+
 def page(stack, path, language="en"):
     """A page of the panel, as text."""
-    client = create_app(stack, AnybodyAs(4680, "joana")).test_client()
+    client = panel_of(stack).test_client()
     answer = client.get(path, base_url=HOME, query_string={"lang": language})
     if answer.status_code != 200:
         raise LookupError(f"{path}: {answer.status}\n{answer.text}")

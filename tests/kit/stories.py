@@ -507,11 +507,23 @@ def _stories() -> dict[str, Story]:
             "REQUER_INTERVENCAO_HUMANA",
             [History().ok("ReservarEstoque").enter("CobrarPagamento").add("TaskScheduled").end("ABORTED")],
             held=2,
-            row={**_PENDING, **_by_reconciler("EXECUCAO_MORTA"), "cobranca": DOUBT},
+            row={
+                **_PENDING,
+                **_WAITS,
+                **_by_reconciler("EXECUCAO_MORTA"),
+                "causa": "EXECUCAO_MORTA",
+                "cobranca": DOUBT,
+            },
         ),
         "nunca-comecou-com-caso": Story(
             "REQUER_INTERVENCAO_HUMANA",
-            row={**_PENDING, **_by_reconciler("NAO_INICIADO"), "reenvio": {"vezes": 5, "em": 1786108100}},
+            row={
+                **_PENDING,
+                **_WAITS,
+                **_by_reconciler("NAO_INICIADO"),
+                "causa": "NAO_INICIADO",
+                "reenvio": {"vezes": 5, "em": 1786108100},
+            },
         ),
         "nao-entregue": Story(
             "REQUER_INTERVENCAO_HUMANA",
@@ -522,7 +534,7 @@ def _stories() -> dict[str, Story]:
                 .end("FAILED", "IntervencaoNaoEntregue")
             ],
             held=2,
-            row={**_PENDING, **_BY_SAGA, **lost, "cobranca": CHARGED},
+            row={**_PENDING, **_WAITS, **_BY_SAGA, **lost, "cobranca": CHARGED},
         ),
         "retomado": Story(
             "FALHOU_COMPENSADO",
@@ -562,7 +574,13 @@ def _stories() -> dict[str, Story]:
                 .ok("EstornarPagamento", *_UNDONE)
                 .end()
             ],
-            row={**_PENDING, **_by_reconciler("DINHEIRO_EM_PEDIDO_FINAL"), "cobranca": CHARGED},
+            row={
+                **_PENDING,
+                **_WAITS,
+                **_by_reconciler("DINHEIRO_EM_PEDIDO_FINAL"),
+                "causa": "DINHEIRO_EM_PEDIDO_FINAL",
+                "cobranca": CHARGED,
+            },
         ),
         "historico-expirado": Story(
             "RESOLVIDO_MANUALMENTE",

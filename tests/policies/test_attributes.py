@@ -27,6 +27,7 @@ from infra.ops.orders.facts import Facts
 from infra.order_saga.permissions import ALL_ROLES
 from policies.stack import Stack
 from tests.kit.iam import Request, allowed_by
+from tests.kit.warehouse import warehouse
 from tests.policies.calls import (
     REPOSITORIES,
     client_calls,
@@ -37,7 +38,6 @@ from tests.policies.calls import (
 )
 from tests.policies.requests import as_iam_sees, named, writes_of
 from tests.policies.samples import CANCELLED, ORDER, SALE
-from tests.unit.inventory.warehouse import warehouse
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping

@@ -163,11 +163,22 @@ class _Late:
             yield left("FALHOU_COMPENSADO", HELD)
 
 
+@pytest.fixture
+def clock(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The campaign's time passes only while it sleeps."""
+    slept: list[float] = []
+    monkeypatch.setattr(
+        "tests.tools.campaign.run.time", SimpleNamespace(monotonic=lambda: sum(slept), sleep=slept.append)
+    )
+
+
+@pytest.mark.usefixtures("clock")
 def test_a_charge_that_lands_long_after_the_last_order_is_waited_for() -> None:
     traces = settle(cast("System", _Late()), {"sku": 10}, patience=0.02, rest=0.01, pause=0.001)
     assert judge(ORDERS, {"sku": 10}, traces).harms[Harm.MONEY] == {"p"}
 
 
+@pytest.mark.usefixtures("clock")
 def test_a_pending_refund_is_waited_for_and_may_yet_fail() -> None:
     pending, failed = (
         left("FALHOU_COMPENSADO", {**REFUNDED, "refunded": 0, "refunds": [{**REFUND, "status": status}]})
@@ -178,6 +189,7 @@ def test_a_pending_refund_is_waited_for_and_may_yet_fail() -> None:
     assert judge(ORDERS, {"sku": 10}, traces).harms[Harm.MONEY] == {"p"}
 
 
+@pytest.mark.usefixtures("clock")
 def test_a_system_that_cannot_be_read_ends_the_campaign_with_its_error() -> None:
     system = Mock(**{"look.side_effect": ClientError({"Error": {"Code": "ExpiredIteratorException"}}, "GetRecords")})
     with pytest.raises(ClientError, match="ExpiredIterator"):

@@ -10,7 +10,7 @@ from botocore.exceptions import ReadTimeoutError
 from infra.ops.inventory.adjustments import Request, adjust
 from infra.ops.inventory.goods import Goods, new_product, receive
 from tests.kit.dynamo import direct
-from tests.unit.inventory.warehouse import LOGIN, warehouse
+from tests.kit.warehouse import LOGIN, warehouse
 
 FILE = "sku;units;price\ncaneca;10;45,90\nprato;20;19,90\n"
 SAVED_AGAIN = "Preço\tCódigo\tQtd\nR$ 19,9\tprato\t20,00\n45,9\tcaneca\t10\n"

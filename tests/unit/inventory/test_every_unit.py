@@ -8,7 +8,7 @@ import pytest
 from botocore.exceptions import ReadTimeoutError
 
 from handlers.order.errors import EstoqueInsuficienteError
-from tests.unit.inventory.warehouse import warehouse
+from tests.kit.warehouse import warehouse
 
 SKUS = ("CALÇA-38", "KIT 3 MEIAS", "01.002/3")
 

@@ -12,9 +12,8 @@ from flask import g, render_template_string
 
 from infra.ops.deployed_stack import DeployedStack
 from infra.ops.health.gateway_pulse import read_pulse
-from infra.ops.panel.app import create_app
 from infra.ops.phrases.words import ENGLISH, Words
-from tests.kit.panel import AnybodyAs
+from tests.kit.panel import panel_of
 
 NOW = datetime(2026, 11, 27, 6, 12, 30, tzinfo=UTC)
 Heard = dict[float, tuple[int, int]]
@@ -51,7 +50,7 @@ def test_the_gateway_is_up_only_if_it_answered_lately(heard: Heard, state: str, 
 
 
 def _shown(stack: DeployedStack, call: str, **given: object) -> str:
-    with create_app(stack, AnybodyAs(4680, "rafael")).test_request_context():
+    with panel_of(stack, "rafael").test_request_context():
         g.words = Words(ENGLISH, NOW)
         return render_template_string('{% import "pulse.html" as p with context %}{{ ' + call + " }}", **given)
 

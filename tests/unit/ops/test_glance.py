@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 from unittest.mock import patch
 
 import pytest
@@ -19,11 +18,11 @@ from tests.tools.scale.usage import size_of
 @pytest.mark.parametrize("name", STORIES)
 def test_the_list_says_what_the_page_of_the_order_says(name: str) -> None:
     story, view = STORIES[name], view_of(STORIES[name])
-    if view.waiting:
-        story = replace(story, row={**story.row, "esperaDesde": view.waiting.since.isoformat()})
     (line,) = glances(stack_of(story), [ID])
     # A row does not know that its execution died, until the reconciler says so.
     assert line.verdict == {"died": "running"}.get(view.verdict, view.verdict)
+    assert line.waits == bool(view.waiting)
+    assert (line.money.code, line.amount) == (view.money.code, view.amount)
     assert [step for step, mark in view.way.marks.items() if mark == "now"] in ([], [line.step])
 
 

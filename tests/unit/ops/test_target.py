@@ -41,7 +41,9 @@ def test_the_region_is_that_of_the_stack_s_settings_whatever_the_terminal_says(m
 def _region(name: str, said: dict[str, str], monkeypatch: pytest.MonkeyPatch) -> str:
     for variable in ("AWS_REGION", "AWS_DEFAULT_REGION", "AWS_PROFILE"):
         monkeypatch.delenv(variable, raising=False)
-    for variable, value in {**said, "AWS_CONFIG_FILE": os.devnull}.items():
+    # Without keys, boto3 would ask the network for those of an EC2 instance.
+    keys = {"AWS_ACCESS_KEY_ID": "test", "AWS_SECRET_ACCESS_KEY": "test"}
+    for variable, value in {**said, **keys, "AWS_CONFIG_FILE": os.devnull}.items():
         monkeypatch.setenv(variable, value)
 
     def client(_session: object, _service: str, *, region_name: str, **_: object) -> Any:

@@ -12,9 +12,8 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from flask import g
 
 from infra.ops.panel import doors
-from infra.ops.panel.app import create_app
 from infra.ops.panel.doors import LoadBalancer, signed_in
-from tests.kit.panel import HOME, AnybodyAs
+from tests.kit.panel import HOME, panel_of
 from tests.kit.stories import stack_of
 
 if TYPE_CHECKING:
@@ -29,7 +28,7 @@ KEY = ec.generate_private_key(ec.SECP256R1())
 
 @pytest.fixture
 def client() -> FlaskClient:
-    app = create_app(stack_of(None, name="prod"), AnybodyAs(4680, "joana"))
+    app = panel_of(stack_of(None, name="prod"))
     app.add_url_rule("/change", "change", lambda: g.person, methods=["GET", "POST"])
     return app.test_client()
 
@@ -129,7 +128,8 @@ def test_a_header_that_the_load_balancer_did_not_sign_is_nobody(balancer: LoadBa
     assert balancer.who(_signed(exp="never")) is None
 
 
-def test_the_key_of_a_signature_is_asked_of_aws_only() -> None:
+def test_the_key_of_a_signature_is_asked_of_aws_only(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(doors.urllib3, "request", lambda _, url, **__: pytest.fail(f"it asked {url}"))
     # The id comes with the request, before anything is verified.
     assert LoadBalancer("https://panel.shop.example", BALANCER).who(_signed(kid="../../evil")) is None
 

@@ -6,9 +6,8 @@ import pytest
 
 from infra.ops.lab.scenes import scenes_of
 from infra.ops.orders.order import read_order
-from infra.ops.panel.app import create_app
 from infra.ops.phrases.words import Words
-from tests.kit.panel import HOME, AnybodyAs
+from tests.kit.panel import HOME, panel_of
 from tests.kit.stories import ID, STORIES, stack_of
 
 
@@ -22,7 +21,7 @@ from tests.kit.stories import ID, STORIES, stack_of
     ],
 )
 def test_the_lab_changes_nothing_but_its_own(stack: str, path: str, form: dict[str, str], status: int) -> None:
-    client = create_app(stack_of(STORIES["estornado"], name=stack), AnybodyAs(4680, "ana")).test_client()
+    client = panel_of(stack_of(STORIES["estornado"], name=stack), "ana").test_client()
     client.set_cookie("cesta-token", "t", domain="127.0.0.1")
     sent = {"token": "t", "wrong": "none", **form}
     assert client.post(path, base_url=HOME, headers={"Origin": HOME}, data=sent).status_code == status
@@ -30,7 +29,7 @@ def test_the_lab_changes_nothing_but_its_own(stack: str, path: str, form: dict[s
 
 @pytest.mark.parametrize("stack", ["local", "dev", "prod"])
 def test_only_a_laptop_has_the_lab(stack: str) -> None:
-    client = create_app(stack_of(STORIES["estornado"], name=stack), AnybodyAs(4680, "ana")).test_client()
+    client = panel_of(stack_of(STORIES["estornado"], name=stack), "ana").test_client()
     linked = "/lab/" in client.get(f"/orders/{ID}", base_url=HOME).text
     assert (linked, client.get("/lab/", base_url=HOME).status_code) == (
         (True, 200) if stack == "local" else (False, 404)

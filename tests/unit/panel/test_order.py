@@ -10,9 +10,8 @@ from urllib.parse import unquote
 
 import pytest
 
-from infra.ops.panel.app import create_app
 from infra.ops.phrases.words import PORTUGUESE, Words
-from tests.kit.panel import HOME, AnybodyAs
+from tests.kit.panel import HOME, panel_of
 from tests.kit.stories import ID, STORIES, TOKEN, stack_of, view_of
 
 if TYPE_CHECKING:
@@ -23,7 +22,7 @@ HOSTILE = '</p><script>document.title="tomado"</script><img src=x onerror=alert(
 
 
 def _get(story: Story | None, order: str = ID, *, stack: str = "local", language: str = "pt") -> Any:
-    client = create_app(stack_of(story, name=stack), AnybodyAs(4680, "joana")).test_client()
+    client = panel_of(stack_of(story, name=stack)).test_client()
     return client.get(f"/orders/{order}", base_url=HOME, query_string={"lang": language})
 
 

@@ -8,13 +8,12 @@ from unittest.mock import patch
 import pytest
 from botocore.exceptions import ClientError, EndpointConnectionError, ReadTimeoutError, UnauthorizedSSOTokenError
 
-from infra.ops.panel.app import create_app
-from tests.kit.panel import HOME, AnybodyAs
+from tests.kit.panel import HOME, panel_of
 from tests.kit.stories import ID, STORIES, FakeAws, stack_of
 
 
 def _get(path: str, home: str = HOME) -> Any:
-    app = create_app(stack_of(STORIES["confirmado"], name="prod"), AnybodyAs(4680, "joana"))
+    app = panel_of(stack_of(STORIES["confirmado"], name="prod"))
     return app.test_client().get(path, base_url=home, buffered=True)
 
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.world.customer_wait.crowd import check_payments_around_the_deadline
+from tests.kit.waiting_crowd import check_payments_around_the_deadline
 
 pytestmark = pytest.mark.usefixtures("offered")
 

@@ -193,27 +193,6 @@ def test_after_a_lost_answer_the_customer_gets_the_same_payment(order):
     assert payment["requests"]["confirm"] == 1
 
 
-@pytest.mark.parametrize("moment", list(Moment))
-@pytest.mark.parametrize(("order", "action"), [(PIX, "pay"), (CARD, "authenticate"), (PIX, None), (CARD, None)])
-def test_one_fault_at_any_call_changes_nothing(order, action, moment, monkeypatch):
-    """Among them, the lost answer of an expiry: it must give the same refusal again."""
-    monkeypatch.setenv("PAYMENT_WAIT_SECONDS", "110")
-
-    def run(fault_of):
-        shop = Shop(order, fault_of=fault_of)
-        shop.wait(80)
-        if action:
-            shop.customer(action)
-            shop.hints.append({"acordar": "p-1"})
-        shop.sold() if action else shop.expired()
-        assert str(shop.row("p-1")["eventos"]).count("PedidoAguardandoPagamento") == 1
-        return shop
-
-    for call in run(lambda _: None).calls:
-        if call.function in ("CobrarPagamento", "AguardarPagamento", "cesta-decisor") and call.name != "get_parameter":
-            run(once(call.__eq__, moment))
-
-
 @BOTH
 def test_an_outage_before_the_deadline_hides_no_action_and_loses_no_hint(order, action):
     shop = Shop(order)

@@ -8,11 +8,10 @@ import pytest
 
 from handlers.order.errors import ErroInesperado
 from infra.ops.orders.facts import plain
-from infra.ops.panel.app import create_app
 from tests.inprocess.functions import ORDERS, RESERVATIONS, STOCK_TABLE
 from tests.inprocess.world import HOUR, Order
 from tests.kit.dynamo import InTheWayError
-from tests.kit.panel import HOME, AnybodyAs
+from tests.kit.panel import HOME, panel_of
 from tests.kit.stories import FakeAws
 from tests.world.first_release.states import STATES, cesta, cesta_json, get, post, restore, state_with
 
@@ -177,7 +176,7 @@ def test_a_request_that_only_the_first_release_took_finds_its_own_order_and_make
 
 def test_the_panel_names_the_command_and_then_offers_no_retry(shop, monkeypatch):
     def page(path):
-        return create_app(shop.target, AnybodyAs(4680, "joana")).test_client().get(path, base_url=HOME).text
+        return panel_of(shop.target).test_client().get(path, base_url=HOME).text
 
     shop.clients["cloudwatch"] = FakeAws(None)
     monkeypatch.setattr("infra.ops.panel.cases.recent_decisions", lambda _: [])

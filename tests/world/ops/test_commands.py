@@ -18,13 +18,13 @@ from infra.local import running
 from infra.names import LOCAL
 from infra.ops import deployed_stack
 from infra.ops.inventory import stock_view
-from tests.inprocess.functions import ORDERS, RESERVATIONS, STOCK_TABLE, installed
+from tests.inprocess.functions import ORDERS, RESERVATIONS, STOCK_TABLE
 from tests.inprocess.scene import SKU, Scene
 from tests.inprocess.world import PRICE, START
 from tests.kit.stories import ID, STORIES, Story, stack_of
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
+    from collections.abc import Callable
     from pathlib import Path
 
     from click.testing import Result
@@ -165,12 +165,10 @@ def test_an_error_s_own_words_steer_no_terminal_and_hold_no_card(cesta: Runner) 
 
 
 @pytest.fixture
-def shelf(cesta: Runner, monkeypatch: pytest.MonkeyPatch) -> Iterator[Scene]:
+def shelf(cesta: Runner, scene: Scene, monkeypatch: pytest.MonkeyPatch) -> Scene:
     """A shop in memory; the commands find it as the stack of this machine."""
-    with installed() as here:
-        here.world = scene = Scene()
-        monkeypatch.setattr(cesta, "stack", replace(scene.target, name=LOCAL, client=_client_of(scene)))
-        yield scene
+    monkeypatch.setattr(cesta, "stack", replace(scene.target, name=LOCAL, client=_client_of(scene)))
+    return scene
 
 
 def _client_of(scene: Scene) -> Callable[[str], Any]:

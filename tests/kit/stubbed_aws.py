@@ -1,11 +1,14 @@
 """A stack on AWS whose every call is answered by botocore's stubber, which holds both sides to AWS's models."""
 
+import io
+import json
+
 import boto3
-import pytest
 from botocore.stub import Stubber
 
 from infra.ops.deployed_stack import DeployedStack
 from infra.ops.doctor.findings import Target
+from infra.ops.doctor.keys import KeyCheck
 
 
 class StubbedAws(dict):
@@ -21,6 +24,9 @@ class StubbedAws(dict):
         return Target(stack, config | {"aws:allowedAccountIds": '["123456789012"]'})
 
 
-@pytest.fixture
-def aws():
-    return StubbedAws()
+def checked(aws, payload, **more):
+    """The check of the keys and its findings, if the function answers this."""
+    aws["lambda"].add_response("get_function_configuration", {"Environment": {"Variables": {"GATEWAYS": "simulator"}}})
+    aws["lambda"].add_response("invoke", {"Payload": io.BytesIO(json.dumps(payload).encode()), **more})
+    keys = KeyCheck(aws.target())
+    return keys, list(keys.findings())

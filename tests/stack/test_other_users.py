@@ -9,7 +9,7 @@ import subprocess
 import pytest
 
 from infra import other_users
-from infra.other_users import UnsupportedSystemError, is_own_user
+from infra.other_users import is_own_user
 
 
 @pytest.fixture(autouse=True, params=["as it is", "without netlink"])
@@ -59,12 +59,3 @@ def test_a_connection_is_checked_once_and_the_next_one_from_its_port_again(monke
             monkeypatch.setattr(other_users, "is_own_user", lambda *_: False)
             assert other_users.is_own_connection(address, server.getsockname())
             assert not other_users.is_own_connection(accepted.getpeername(), server.getsockname())
-
-
-def test_a_system_that_does_not_tell_is_refused_with_a_reason(monkeypatch: pytest.MonkeyPatch) -> None:
-    def refuse(*_: object) -> socket.socket:
-        raise OSError("Protocol not supported")
-
-    monkeypatch.setattr(other_users.socket, "socket", refuse)
-    with pytest.raises(UnsupportedSystemError, match="does not tell who opened a connection"):
-        other_users.check_support()

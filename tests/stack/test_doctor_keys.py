@@ -1,6 +1,5 @@
 """From the keys in Parameter Store, through the function and the simulator, to the decision about test orders."""
 
-import io
 import json
 import threading
 import time
@@ -14,11 +13,16 @@ from handlers.order.gateway import Traits
 from handlers.wiring import payments
 from infra.local.gateway.core import Gateway
 from infra.local.gateway.server import SimulatorServer
-from infra.ops.doctor.keys import KeyCheck
 from infra.ops.doctor.orders import send_orders
 from tests.inprocess.gateway import payment_form
+from tests.kit.stubbed_aws import StubbedAws, checked
 
 OPERATIONS = ("cobranca", "estorno", "consulta")
+
+
+@pytest.fixture
+def aws():
+    return StubbedAws()
 
 
 @pytest.fixture
@@ -28,13 +32,6 @@ def server():
         threading.Thread(target=running.serve_forever, args=(0.01,)).start()
         yield running
         running.shutdown()
-
-
-def checked(aws, payload, **more):
-    aws["lambda"].add_response("get_function_configuration", {"Environment": {"Variables": {"GATEWAYS": "simulator"}}})
-    aws["lambda"].add_response("invoke", {"Payload": io.BytesIO(json.dumps(payload).encode()), **more})
-    keys = KeyCheck(aws.target())
-    return keys, list(keys.findings())
 
 
 @pytest.fixture
@@ -98,9 +95,3 @@ def test_an_adapter_without_the_optional_methods_gets_no_order(check, monkeypatc
     monkeypatch.setitem(wiring.ADAPTERS, "simulator", wiring.Adapter(Traits(fence=True), lambda _: object()))
     keys, (found,) = check()
     assert (found.result, keys.cards) == ("not_made", ())
-
-
-def test_the_functions_of_an_older_release_get_no_order(aws):
-    error = {"errorType": "ErroInesperado", "errorMessage": "order unknown: entrada must be an object"}
-    keys, (found,) = checked(aws, error, FunctionError="Unhandled")
-    assert (found.result, found.next_step, keys.cards) == ("not_made", "`pulumi up -s dev`", ())

@@ -10,7 +10,7 @@ from infra.ops.doctor.findings import Target
 from infra.ops.doctor.product import product_row
 from infra.ops.front_door import Reply
 from tests.inprocess.cancelling import SHOP, send
-from tests.inprocess.functions import STOCK_TABLE, installed
+from tests.inprocess.functions import STOCK_TABLE
 from tests.inprocess.process import Moment
 from tests.inprocess.scene import CONFIRM, Scene
 
@@ -19,7 +19,7 @@ TOLD = {"step": "CobrarPagamento", "error": "GatewayIndisponivelError", "detail"
 
 
 @pytest.fixture
-def buy(monkeypatch):
+def buy(here, monkeypatch):
     def order(world, card="tok-ok", logs=None):
         def request(method, url, body, headers):
             route = "/pedidos" if method == "POST" else "/pedidos/{pedidoId}"
@@ -39,8 +39,7 @@ def buy(monkeypatch):
         target = Target(world.target, {"cesta:gateways": "stripe", "cesta:expressLane": "true"})
         return orders._Buyer(target, SimpleNamespace(request=request), SKU, {}).order("o", card, sells=card == "tok-ok")
 
-    with installed() as here:
-        yield order
+    return order
 
 
 def test_a_good_order_passes_without_a_standard_execution(buy):

@@ -9,35 +9,25 @@ import pytest
 from tests.exhaustive.crash.bugs import BUGS, Bug
 from tests.exhaustive.crash.points import Point, fewer_points
 from tests.exhaustive.crash.scenarios import ORDER_CLOSED, SCENARIOS, Scenario, run
-from tests.inprocess.functions import installed
 from tests.inprocess.process import Moment
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from tests.inprocess.functions import Installed
 
 
-@pytest.fixture
-def fresh() -> Iterator[Installed]:
-    """What a process keeps for life must not be of a process without the mistake."""
-    with installed() as ready:
-        yield ready
-
-
 @pytest.mark.parametrize("bug", BUGS, ids=lambda bug: bug.name)
-def test_it_is_found(fresh: Installed, bug: Bug) -> None:
+def test_it_is_found(here: Installed, bug: Bug) -> None:
     scenario = next(scenario for scenario in SCENARIOS if scenario.name == bug.scenario)
     with bug.made():
-        well = run(fresh, scenario)
+        well = run(here, scenario)
         assert not well.wrongs(scenario.ends), "it shows without a death: any test would find it"
         points = fewer_points(well.world.calls)
         if bug.late:
             points = [point for point in points if (point.function, point.moment) == (bug.late, Moment.LATE)]
         late_seconds = ORDER_CLOSED if bug.late else None
-        assert any(_shows(fresh, scenario, point, late_seconds) for point in points)
+        assert any(_shows(here, scenario, point, late_seconds) for point in points)
 
 
-def _shows(fresh: Installed, scenario: Scenario, point: Point, late_seconds: float | None) -> bool:
-    ran = run(fresh, scenario, point, late_seconds=late_seconds)
+def _shows(here: Installed, scenario: Scenario, point: Point, late_seconds: float | None) -> bool:
+    ran = run(here, scenario, point, late_seconds=late_seconds)
     return bool(ran.wrongs(scenario.ends_after(point)))

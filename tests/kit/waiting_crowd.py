@@ -1,18 +1,16 @@
 """Many orders wait together, with production's times and Stripe's rate limit."""
 
-from collections import Counter
 from contextlib import suppress
 from functools import partial
 
 from handlers.common.clock import from_iso
-from handlers.customer_wait.limits import LOOKS_PER_SECOND
 from infra.local.gateway.answers import RefusedError
 from infra.ops.orders.facts import plain
 from tests.inprocess.functions import DECIDER, HERE, HUMAN
 from tests.inprocess.promises import broken_at_rest
 from tests.inprocess.traffic import Traffic
 from tests.inprocess.world import HOUR, MINUTE, START
-from tests.kit.shop import DEADLINE, QUOTAS, Shop, Waiting
+from tests.kit.shop import DEADLINE, QUOTAS, Waiting, add_table
 
 
 class Crowd(Traffic):
@@ -21,7 +19,7 @@ class Crowd(Traffic):
     def __init__(self):
         super().__init__(seed=35)
         HERE.world = self
-        self.tables[QUOTAS], self.dynamo.keys = {}, {**self.dynamo.keys, QUOTAS: "cota"}
+        add_table(self, QUOTAS, "cota")
         self.machines._follow = self.follow
         self.paid = {}
 
@@ -72,15 +70,3 @@ def check_payments_around_the_deadline(size):
     assert slowest[True] <= 10 and slowest[False] <= 5 * MINUTE
     assert not shop.sqs.queues[HUMAN].messages
     assert broken_at_rest(shop) == []
-
-
-def test_look_ups_of_unpaid_orders_leave_room_for_one_that_is_paid():
-    shop = Shop(stock={"sku-abc": 30})
-    shop.call_seconds = 0
-    for number in range(30):
-        shop.post(Waiting(f"p-{30 - number}", {"sku-abc": 1}))
-    shop.after(MINUTE + 0.5)
-    assert Counter(map(int, shop.looked_at)) == {START + MINUTE: LOOKS_PER_SECOND}
-    shop.customer("pay")
-    shop.hint()
-    assert shop.after(0.1) == "CONFIRMADO"
