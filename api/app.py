@@ -38,7 +38,7 @@ from chalicelib.starter import QueueMessage, Starter
 
 from handlers.common import aws, environment, host, settings
 from handlers.common.metrics import Metric, emit
-from handlers.order.first_release import UnmigratedRowError
+from handlers.order.basket import UnmigratedRowError
 from handlers.order.sale import Origin
 from handlers.outage.admission import Admission
 from handlers.outage.limits import charge_wait_seconds

@@ -10,6 +10,7 @@ from handlers.common.redaction import make_logger
 from handlers.common.settings import required
 from handlers.common.table import text
 from handlers.events.relay import Relay
+from handlers.order import row
 from handlers.wiring import repositories
 
 if TYPE_CHECKING:
@@ -30,7 +31,7 @@ def handler(event: Mapping[str, Any], _context: LambdaContext) -> dict[str, obje
     relay = Relay(repositories.orders_table(), aws.events(), required(environment.EVENT_BUS))
     if "Records" not in event:
         return relay.publish(event["orders"], again=event["again"])._asdict()
-    relayed = relay.publish([text(record["dynamodb"]["Keys"], "pedidoId") for record in event["Records"]])
+    relayed = relay.publish([text(record["dynamodb"]["Keys"], row.ID) for record in event["Records"]])
     # Such a row would fail for ever, and hold up every order behind it.
     for order_id in relayed.unreadable:
         logger.error("the order's row cannot be read; its events wait", order=order_id)

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, TypedDict
 from handlers.common import host
 from handlers.common.metrics import Metric, emit
 from handlers.common.settings import time_scale
-from handlers.order.claim import claim
+from handlers.order.claim import begin_undo
 from handlers.order.errors import ErroInesperado
 from handlers.order.first_release import OLD_GATEWAY, require_nothing_owed
 from handlers.order.gateway import DOUBT_WINDOW_SECONDS
@@ -38,7 +38,7 @@ def undo(
     order_id: str, *, orders: Orders, ledger: PaymentLedger, gateways: Gateways, now: Clock, window_seconds: float
 ) -> UndoResult:
     """Cancel the order's payment or give the money back, or raise while its outcome is unknown."""
-    if not claim(order_id, orders):
+    if not begin_undo(order_id, orders):
         return {"situacao": MoneyState.CLOSED.value}
     entry = ledger.read(order_id)
     if entry is None:

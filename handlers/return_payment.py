@@ -14,6 +14,7 @@ from handlers.order.errors import (
 from handlers.order.first_release import OLD_GATEWAY
 from handlers.order.gateway import DOUBT_WINDOW_SECONDS
 from handlers.order.ledger import LedgerCharge, OrderPayment
+from handlers.order.state import OrderState
 from handlers.order.status import StepName
 from handlers.outage.payments import waiting_out_outages
 from handlers.payments.refunds import MoneyState, undo_payment
@@ -57,7 +58,7 @@ def _at_the_gateway(event: StepEvent, sale: Sale, charge: LedgerCharge, *, keep_
     try:
         return undo_payment(
             sale.order_id,
-            OrderPayment(sale.status, charge, sale.refunds),
+            OrderPayment(OrderState(sale.item).status, charge, sale.refunds),
             ledger=repositories.ledger(),
             gateway=payments.gateways().by_name(sale.order_id, charge.gateway),
             now=host.now,

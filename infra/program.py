@@ -9,7 +9,7 @@ import pulumi
 import pulumi_aws as aws
 from pulumi.runtime.config import CONFIG
 
-from handlers.order.orders import LONGEST_WAIT_SECONDS
+from handlers.order.orders import START_DEADLINE_SECONDS
 from handlers.payments.gateways import kind_of
 from handlers.saga.sagas import CANCELLATION, MACHINES, ORDER
 from handlers.wiring.payments import ADAPTERS
@@ -66,7 +66,7 @@ def program(build: Callable[[zips.Package], Path] = zips.build, *, export: bool 
     except (SettingsError, SagaError, InFlightError, zips.PackagingError) as error:
         raise pulumi.RunError(str(error)) from None
     seconds = ADAPTERS[kind_of(settings.gateways[0])].traits.token_seconds
-    if seconds is not None and seconds < LONGEST_WAIT_SECONDS:
+    if seconds is not None and seconds < START_DEADLINE_SECONDS:
         pulumi.log.warn(
             f"card tokens of {settings.gateways[0]} live {seconds} s, and an order may wait a day: use stored cards"
         )

@@ -20,7 +20,7 @@ from pydantic import AfterValidator, BaseModel, BeforeValidator, ConfigDict, Fie
 from pydantic.alias_generators import to_camel
 from pydantic_core import PydanticUndefined
 
-from handlers.customer_wait.limits import DEFAULT_WAIT_SECONDS, LONGEST_WAIT_SECONDS
+from handlers.customer_wait.limits import DEFAULT_WAIT_SECONDS, PAY_DEADLINE_SECONDS
 from handlers.order.gateway import Method
 from handlers.payments.gateways import kind_of
 from handlers.wiring.payments import ADAPTERS
@@ -99,7 +99,7 @@ class Settings(BaseModel):
     nothing waits, and such orders are cancelled within minutes"""
     pix: bool = False
     """orders may be paid by Pix (docs/pix.md). Your account at the first gateway must offer it"""
-    payment_wait_seconds: int = Field(DEFAULT_WAIT_SECONDS, ge=1, le=LONGEST_WAIT_SECONDS)
+    payment_wait_seconds: int = Field(DEFAULT_WAIT_SECONDS, ge=1, le=PAY_DEADLINE_SECONDS)
     """how long an order holds its stock while the customer pays a Pix or passes 3-D Secure: at most 3600"""
     stripe_events: StripeSource | None = None
     """the event source that Stripe made in EventBridge (docs/payments.md). The reconciler then hears at once of refunds

@@ -9,6 +9,7 @@ from handlers.cancellation.messages import queue_message
 from handlers.cancellation.rules import CancelRequest, NotCancellableError, Obstacle
 from handlers.common.metrics import Metric, emit
 from handlers.order.sale import Cancellation, ReturnRequest, Sale
+from handlers.order.state import OrderState
 
 from .logs import describe, logger
 from .problems import (
@@ -52,7 +53,7 @@ def cancel(
         if isinstance(done, ReturnRequest):
             return {"estado": "AGUARDANDO_DEVOLUCAO"}
         if done is not None:
-            state = sale.state_of(done) if before else "EM_ANDAMENTO"
+            state = OrderState(sale.item).progress_of(done) if before else "EM_ANDAMENTO"
             if state == "EM_ANDAMENTO":
                 _queue(queue_message(order_id, done.number), send)
             return {**done.as_json(), "estado": state}

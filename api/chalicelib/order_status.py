@@ -127,16 +127,9 @@ def message(summary: OrderSummary) -> str:
     stage = state.stage
     if stage is CustomerStage.UNDOING and summary.charge is not None and summary.charge.refusal is not None:
         return _REFUSING
-    if (
-        stage is CustomerStage.CONFIRMADO
-        and state.waits_for is Wait.PERSON
-        and summary.charge
-        and summary.charge.unpaid_cents
-    ):
+    if state.waits_for is Wait.PERSON and state.unpaid_cents:
         return _UNPAID
-    if stage in (CustomerStage.RECEBIDO, CustomerStage.CHARGING) and (
-        summary.state.gave_up or summary.state.waits_for is Wait.GATEWAY
-    ):
+    if stage in (CustomerStage.RECEBIDO, CustomerStage.CHARGING) and (state.gave_up or state.waits_for is Wait.GATEWAY):
         return _GIVING_UP if state.gave_up else _WAITS_FOR_GATEWAY
     if summary.shipment is not None and summary.shipment.state in _BY_SHIPMENT:
         return _BY_SHIPMENT[summary.shipment.state]
@@ -147,7 +140,9 @@ def _after_the_sale(summary: OrderSummary) -> dict[str, object]:
     sale = summary.sale
     fields: dict[str, object] = {"estornadoCentavos": _refunded(summary), "cancelamentos": []}
     if sale is not None:
-        fields["cancelamentos"] = [{**one.as_json(), "estado": sale.state_of(one)} for one in sale.cancellations]
+        fields["cancelamentos"] = [
+            {**one.as_json(), "estado": summary.state.progress_of(one)} for one in sale.cancellations
+        ]
         if sale.returns:
             fields["devolucao"] = sale.returns[-1].as_json()
     return fields
@@ -167,7 +162,7 @@ def _cancelled(sale: Sale | None) -> str:
 
 def _refund(summary: OrderSummary) -> str:
     sale, done = summary.sale, _refunded(summary)
-    if sale is not None and sale.owed_cents and sale.cause:
+    if sale is not None and sale.owed_cents and summary.state.sale_cause:
         return "O estorno está com a nossa equipe; não é preciso fazer nada."
     if (sale is not None and sale.owed_cents) or returned_cents(summary.refunds) > done:
         return "O estorno do valor está em andamento."

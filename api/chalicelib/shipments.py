@@ -76,8 +76,9 @@ def _released(order_id: str, shipments: Shipments) -> tuple[Lines, Shipment]:
     order = shipments.read(order_id)
     if order is None:
         raise OrderNotFoundError
-    if order.shipment is None or order.held:
-        raise NotReleasedError
-    if order.shipment.state is ShipmentState.CANCELLED:
+    sale = order.sale
+    if sale.shipment_state is ShipmentState.CANCELLED:
         raise ShipmentCancelledError
-    return order.lines, order.shipment
+    if sale.shipment is None or not order.may_ship:
+        raise NotReleasedError
+    return sale.remaining, sale.shipment

@@ -25,6 +25,7 @@ from handlers.common.json_text import json_object
 from handlers.common.metrics import Metric, emit
 from handlers.common.table import MalformedItemError
 from handlers.order.orders import canonical_input
+from handlers.order.state import OrderState
 from handlers.order.status import Status
 from handlers.saga.executions import arn_of_execution, cancellation_name
 
@@ -179,7 +180,8 @@ class Starter:
         sale = self.sales.read(order_id) if self.sales is not None else None
         if sale is None or self.cancellation_arn is None or number not in [one.number for one in sale.cancellations]:
             raise _RefusedError("its cancellation is not stored")
-        if sale.running is None or sale.running.number != number or sale.asked_at or not sale.settled:
+        state = OrderState(sale.item)
+        if sale.running is None or sale.running.number != number or state.is_case or not state.saga_ended:
             return _Result.WENT_ON
         name, data = cancellation_name(order_id, sale.running.number), cancellation_input(sale)
         try:

@@ -5,10 +5,8 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING
 
-from handlers.common.table import (
-    submap,
-    text,
-)
+from handlers.common.table import submap, text
+from handlers.order import row
 
 if TYPE_CHECKING:
     from handlers.order.sale import Sale
@@ -21,7 +19,7 @@ def queue_message(order_id: str, number: int) -> str:
 
 def execution_input(sale: Sale) -> str:
     """Of the last cancellation: the same bytes whoever starts it."""
-    last, faults = sale.cancellations[-1], submap(sale.item, "falhas") or {}
+    last, faults = sale.cancellations[-1], submap(sale.item, row.FAULTS) or {}
     content = {
         "pedidoId": sale.order_id,
         "cancelamento": str(last.number),  # the machine writes only texts

@@ -9,9 +9,11 @@ from enum import StrEnum
 from typing import TYPE_CHECKING, Final
 
 from handlers.common.clock import from_iso, iso
+from handlers.order import row
 from handlers.order.cases import SaleCause
 from handlers.order.sale import Cancellation, Origin, ReturnRequest, Sale
 from handlers.order.shipment import ShipmentState
+from handlers.order.state import OrderState
 from handlers.order.status import Status
 
 if TYPE_CHECKING:
@@ -88,8 +90,8 @@ def return_request(sale: Sale, request: CancelRequest, now: float) -> ReturnRequ
 def cancellation(sale: Sale, request: CancelRequest, now: float) -> Cancellation:
     """The cancellation that the request would be."""
     lines, origin, state = _lines(sale, request), request.origin, sale.shipment_state
-    amount, restock = sale.amount_for(lines), request.restock
-    if origin is Origin.SUPPORT and sale.charge is not None and sale.charge.unpaid_cents and sale.asked_at:
+    order, amount, restock = OrderState(sale.item), sale.amount_for(lines), request.restock
+    if origin is Origin.SUPPORT and sale.charge is not None and order.unpaid_cents and order.is_case:
         if lines != sale.remaining:
             raise NotCancellableError(Obstacle.WHOLE_ONLY)
         amount, restock = sale.charge.taken_cents, True
@@ -104,25 +106,26 @@ def cancellation(sale: Sale, request: CancelRequest, now: float) -> Cancellation
 
 
 def _lines(sale: Sale, request: CancelRequest) -> tuple[OrderLine, ...]:
-    if sale.status in {Status.RECEBIDO, Status.COMPENSANDO, Status.REQUER_INTERVENCAO_HUMANA}:
+    status = OrderState(sale.item).status
+    if status in {Status.RECEBIDO, Status.COMPENSANDO, Status.REQUER_INTERVENCAO_HUMANA}:
         raise NotCancellableError(Obstacle.BUSY)
     left = {line.sku: line.quantity for line in sale.remaining}
     units = request.units or left
-    if sale.status is not Status.CONFIRMADO or not left or not all(0 < units[sku] <= left.get(sku, 0) for sku in units):
+    if status is not Status.CONFIRMADO or not left or not all(0 < units[sku] <= left.get(sku, 0) for sku in units):
         raise NotCancellableError(Obstacle.NOTHING_LEFT)
     return tuple(replace(line, quantity=units[line.sku]) for line in sale.remaining if line.sku in units)
 
 
 def _obstacle(sale: Sale, origin: Origin) -> Obstacle | None:
-    state = sale.shipment_state
-    if not sale.settled or sale.running or sale.cause not in {None, SaleCause.REVERSED}:
+    order, state = OrderState(sale.item), sale.shipment_state
+    if not order.saga_ended or sale.running or order.sale_cause not in {None, SaleCause.REVERSED}:
         return Obstacle.BUSY
     if origin is Origin.SUPPORT:
         return Obstacle.PACKING if state is ShipmentState.PACKING else None
     if origin is Origin.WAREHOUSE:
-        return Obstacle.NOTHING_LEFT if state is None else Obstacle.BUSY if sale.cause else None
-    known = state is ShipmentState.RELEASED or (origin is Origin.SHOP and "pagoEm" in sale.item)
-    if not known or state is ShipmentState.PACKING or sale.cause or _needs_support(sale):
+        return Obstacle.NOTHING_LEFT if state is None else Obstacle.BUSY if order.sale_cause else None
+    known = state is ShipmentState.RELEASED or (origin is Origin.SHOP and row.PAID_AT in sale.item)
+    if not known or state is ShipmentState.PACKING or order.sale_cause or _needs_support(sale):
         return Obstacle.ASK_THE_SHOP
     return None
 
@@ -133,7 +136,7 @@ def _needs_support(sale: Sale) -> bool:
 
 
 def _is_full(sale: Sale) -> bool:
-    return len(json.dumps([sale.item.get("cancelamentos"), sale.item.get("devolucoes")])) > _MOST_RECORDED_BYTES
+    return len(json.dumps([sale.item.get(row.CANCELLATIONS), sale.item.get(row.RETURNS)])) > _MOST_RECORDED_BYTES
 
 
 def _hash(value: object) -> str:

@@ -3,22 +3,17 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Final
 
 from handlers.common.clock import Clock, iso
-from handlers.common.expressions import Attribute, Change, Stored
-from handlers.common.table import (
-    Item,
-    Table,
-    n,
-    s,
-    submaps,
-)
+from handlers.common.expressions import Attribute, Change, Stored, item_of
+from handlers.common.table import Item, Table, submaps
 from handlers.order import row
 from handlers.order.cases import SaleCause
 from handlers.order.outbox import EventType, entry
-from handlers.order.sale import SALE_ATTRIBUTES, Cancellation, ReturnRequest, Sale, sale_from
+from handlers.order.sale import Cancellation, ReturnRequest, Sale, sale_from
 from handlers.order.shipment import ShipmentState
+from handlers.order.state import OrderState, attributes_for
 from handlers.order.status import Status
 
 if TYPE_CHECKING:
@@ -27,11 +22,18 @@ if TYPE_CHECKING:
     from mypy_boto3_dynamodb import DynamoDBClient
 
 
+SALE_ATTRIBUTES: Final = attributes_for(
+    *(OrderState.sale, OrderState.status, OrderState.saga_ended, OrderState.payment_reversed),
+    *(row.DISCOUNT, row.FAULTS, row.PAID_AT, row.CANCELLING, row.STOCK_BY_HAND, row.REFUND_BY_HAND),
+)
+"""What `Sales.read` reads."""
+
+
 class Sales:
     """The orders, as cancellations read and change them."""
 
     def __init__(self, client: DynamoDBClient, table: str, *, now: Clock) -> None:
-        self._table = Table(client, table, "pedidoId")
+        self._table = Table(client, table, row.ID)
         self._now = now
 
     def read(self, order_id: str) -> Sale | None:
@@ -50,11 +52,11 @@ class Sales:
         ]
         undispatched = sale.shipment_state in {ShipmentState.RELEASED, ShipmentState.PACKING}
         if undispatched and tuple(cancellation.lines) == sale.remaining:
-            changes.append((row.SHIPMENT / "estado").set(ShipmentState.CANCELLED))
+            changes.append(row.Shipment.STATE.set(ShipmentState.CANCELLED))
         if sale.charge is not None and sale.charge.unpaid_cents:
             # The order saga then ends without capturing, and without calling the order paid.
-            changes += (row.CHARGE / "dispensadaEm").set(now), (row.CHARGE / "canceladaEm").set(now)
-        if sale.cause is SaleCause.REVERSED:
+            changes += row.Charge.WAIVED_AT.set(now), row.Charge.CANCELLED_AT.set(now)
+        if OrderState(sale.item).sale_cause is SaleCause.REVERSED:
             changes += row.LEAVE_LIST
         unchanged = row.CANCELLATIONS, row.CANCELLING, row.SHIPMENT, row.CHARGE, row.ASKED_AT
         return self._write(sale, *changes, unchanged=unchanged)
@@ -70,25 +72,25 @@ class Sales:
         last, now = sale.cancellations[-1], iso(self._now())
         *before, stored = submaps(sale.item, row.CANCELLATIONS)
         by_hand = last.by_hand_cents + (sale.owed_cents if sale.by_hand(row.REFUND_BY_HAND) else 0)
-        ended = {**stored, "concluidoEm": s(last.concluded_at or now), "manualCentavos": n(by_hand)}
+        ended = item_of({row.Cancellation.CONCLUDED_AT: last.concluded_at or now, row.Cancellation.BY_HAND: by_hand})
         return self._write(
             sale,
-            row.CANCELLATIONS.set(Stored({"L": [{"M": one} for one in (*before, ended)]})),
+            row.CANCELLATIONS.set(Stored({"L": [{"M": one} for one in (*before, {**stored, **ended})]})),
             row.CHECK_AT.set(now),
             *([] if last.concluded_at else [self._event(EventType.CANCELLATION_DONE, cancelamento=last.as_json())]),
             *(*row.LEAVE_LIST, row.CANCELLING.remove(), row.REFUND_BY_HAND.remove()),
             unchanged=(row.CANCELLATIONS, row.CANCELLING, row.ASKED_AT),
         )
 
-    def reopen(self, sale: Sale, answer: Mapping[str, Any], *, by_hand: str = "") -> bool:
+    def reopen(self, sale: Sale, answer: Mapping[str, Any], *, by_hand: Attribute | None = None) -> bool:
         """Record a decision about a case for which no execution waits. ``by_hand`` is as for `Sale.by_hand`."""
         number = len(sale.cancellations)
         changes = *self._decided(answer), row.CANCELLING.set(number), row.CHECK_AT.set(iso(self._now()))
-        return self._write(sale, *changes, *([Attribute(by_hand).set(str(number))] if by_hand else []))
+        return self._write(sale, *changes, *([by_hand.set(str(number))] if by_hand else []))
 
     def ship_anyway(self, sale: Sale, answer: Mapping[str, Any]) -> bool:
         """Close the case of a reversed payment. The warehouse was told not to pack, so it hears of the order again."""
-        kept, event = (row.SHIPMENT / "mantidaEm").set(iso(self._now())), self._event(EventType.SHIPMENT_RESUMED)
+        kept, event = row.Shipment.KEPT_AT.set(iso(self._now())), self._event(EventType.SHIPMENT_RESUMED)
         return self._write(sale, *self._decided(answer), kept, event, *row.LEAVE_LIST)
 
     def leave_list(self, sale: Sale) -> bool:

@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Iterable, Sequence
 
     from mypy_boto3_dynamodb.type_defs import AttributeValueTypeDef
 
@@ -20,111 +20,160 @@ class Stored(NamedTuple):
     value: AttributeValueTypeDef
 
 
-Value: TypeAlias = "str | int | Stored | Mapping[str, Value | None]"
+Value: TypeAlias = "str | int | Stored | Mapping[Any, Value | None]"
 
 
 def encoded(value: Value) -> AttributeValueTypeDef:
-    """The value in DynamoDB's notation. A map leaves out what is None."""
+    """The value in DynamoDB's notation."""
     if isinstance(value, Stored):
         return value.value
     if isinstance(value, Mapping):
-        return {"M": {name: encoded(inner) for name, inner in value.items() if inner is not None}}
+        return {"M": item_of(value)}
     if isinstance(value, bool):
         return {"BOOL": value}
     return {"S": value} if isinstance(value, str) else {"N": str(value)}
 
 
-class Condition:
-    """Has ``{}`` for each value. It has no truth: ``a and b`` would silently drop one half."""
+def item_of(values: Mapping[Any, Value | None]) -> dict[str, AttributeValueTypeDef]:
+    """An item or a map in DynamoDB's notation. It leaves out what is None."""
+    return {path_of(name)[-1]: encoded(value) for name, value in values.items() if value is not None}
 
-    def __init__(self, text: str, *values: Value) -> None:
-        self.text, self.values = text, values
+
+def path_of(name: str) -> tuple[str, ...]:
+    """Only an `Attribute` leads into maps: a SKU may have a dot."""
+    return name.path if isinstance(name, Attribute) else (name,)
+
+
+class Condition:
+    """Has ``{}`` for each attribute and value. It has no truth: ``a and b`` would silently drop one half."""
+
+    def __init__(self, text: str, *operands: Value) -> None:
+        self.text, self.operands = text, operands
 
     def __and__(self, other: Condition) -> Condition:
-        return Condition(f"{self.text} AND {other.text}", *self.values, *other.values)
+        return Condition(f"{self.text} AND {other.text}", *self.operands, *other.operands)
 
     def __or__(self, other: Condition) -> Condition:
-        return Condition(f"({self.text} OR {other.text})", *self.values, *other.values)
+        return Condition(f"({self.text} OR {other.text})", *self.operands, *other.operands)
 
     def __bool__(self) -> bool:
         raise TypeError("join conditions with & and |")
 
 
 class Change(NamedTuple):
-    """One part of an update. Has ``{}`` for each value."""
+    """One part of an update. Has ``{}`` for each attribute and value."""
 
     clause: str
     text: str
-    values: tuple[Value, ...] = ()
+    operands: tuple[Value, ...]
 
 
 class Attribute(str):
-    """An attribute's name, with dots into maps. It is a text, so ``in item`` and projections take it as it is."""
+    """An attribute of an item, or with ``/`` a member of one of its maps. It is a text, so ``in item`` takes it."""
 
-    __slots__ = ()
+    path: tuple[str, ...]
+
+    def __new__(cls, *path: str) -> Attribute:
+        attribute = super().__new__(cls, ".".join(path))
+        attribute.path = path
+        return attribute
 
     def __truediv__(self, name: str) -> Attribute:
-        return Attribute(f"{self}.{name}")
+        return Attribute(*self.path, name)
 
     @property
     def exists(self) -> Condition:
-        return Condition(f"attribute_exists({self._path})")
+        return Condition("attribute_exists({})", self)
 
     @property
     def absent(self) -> Condition:
-        return Condition(f"attribute_not_exists({self._path})")
+        return Condition("attribute_not_exists({})", self)
 
     def equals(self, value: Value) -> Condition:
-        return Condition(f"{self._path} = {{}}", value)
+        return Condition("{} = {}", self, value)
 
     def among(self, *values: Value) -> Condition:
-        return Condition(f"{self._path} IN ({', '.join('{}' for _ in values)})", *values)
+        return Condition(f"{{}} IN ({', '.join('{}' for _ in values)})", self, *values)
 
     def none_of(self, *values: Value) -> Condition:
         """Also true if it is absent."""
-        return Condition(f"NOT {self.among(*values).text}", *values)
+        return Condition(f"NOT {self.among(*values).text}", self, *values)
 
     def below(self, value: Value) -> Condition:
-        return Condition(f"{self._path} < {{}}", value)
+        return Condition("{} < {}", self, value)
+
+    def above(self, value: Value) -> Condition:
+        return Condition("{} > {}", self, value)
 
     def at_most(self, value: Value) -> Condition:
-        return Condition(f"{self._path} <= {{}}", value)
+        return Condition("{} <= {}", self, value)
+
+    def at_least(self, value: Value) -> Condition:
+        return Condition("{} >= {}", self, value)
+
+    def between(self, first: Value, last: Value) -> Condition:
+        """Both are included."""
+        return Condition("{} BETWEEN {} AND {}", self, first, last)
+
+    def contains(self, text: str) -> Condition:
+        return Condition("contains({}, {})", self, text)
 
     def as_in(self, item: Mapping[str, AttributeValueTypeDef]) -> Condition:
-        """It is as it was read, or still absent."""
+        """It is as it was read, or still absent. Not for the member of a map."""
         return self.equals(Stored(item[self])) if self in item else self.absent
 
     def set(self, value: Value | None) -> Change:
         """None removes it."""
-        return self.remove() if value is None else Change("SET", f"{self._path} = {{}}", (value,))
+        return self.remove() if value is None else Change("SET", "{} = {}", (self, value))
 
     def set_once(self, value: Value) -> Change:
-        return Change("SET", f"{self._path} = if_not_exists({self._path}, {{}})", (value,))
+        return Change("SET", "{} = if_not_exists({}, {})", (self, self, value))
 
-    def add(self, amount: int) -> Change:
-        return Change("SET", f"{self._path} = {self._path} + {{}}", (amount,))
+    def add(self, amount: int, *, start: int | None = None) -> Change:
+        """Without ``start``, the attribute must exist."""
+        if start is None:
+            return Change("SET", "{} = {} + {}", (self, self, amount))
+        return Change("SET", "{} = if_not_exists({}, {}) + {}", (self, self, start, amount))
 
     def append(self, entry: AttributeValueTypeDef) -> Change:
-        text = f"{self._path} = list_append(if_not_exists({self._path}, {{}}), {{}})"
-        return Change("SET", text, (Stored({"L": []}), Stored({"L": [entry]})))
+        operands = (self, self, Stored({"L": []}), Stored({"L": [entry]}))
+        return Change("SET", "{} = list_append(if_not_exists({}, {}), {})", operands)
 
     def remove(self) -> Change:
-        return Change("REMOVE", self._path)
-
-    @property
-    def _path(self) -> str:
-        return "#" + self.replace(".", ".#")
+        return Change("REMOVE", "{}", (self,))
 
 
-def rendered(changes: Sequence[Change], when: Condition) -> dict[str, Any]:
-    """The arguments of `Table.update`."""
+def rendered(changes: Sequence[Change] = (), read: Iterable[str] = (), **conditions: Condition | None) -> Any:
+    """The parameters of one request: its update, its projection, each condition by its name, and their placeholders.
+
+    Every name gets a placeholder, because many, like ``status``, are reserved words in DynamoDB.
+    """
+    names: dict[str, str] = {}
     values: dict[str, AttributeValueTypeDef] = {}
 
+    def named(name: str) -> str:
+        is_word = name.isascii() and name.replace("_", "").isalnum()
+        placeholder = f"#{name}" if is_word else f"#_{len(names)}"
+        names[placeholder] = str(name)
+        return placeholder
+
+    def operand(value: Value) -> str:
+        if isinstance(value, Attribute):
+            return ".".join(map(named, value.path))
+        placeholder = f":v{len(values)}"
+        values[placeholder] = encoded(value)
+        return placeholder
+
     def fill(part: Change | Condition) -> str:
-        new = {f":v{len(values) + index}": encoded(value) for index, value in enumerate(part.values)}
-        values.update(new)
-        return part.text.format(*new)
+        return part.text.format(*map(operand, part.operands))
 
     clauses = {clause: [fill(one) for one in changes if one.clause == clause] for clause in ("SET", "REMOVE")}
-    update = " ".join(f"{clause} {', '.join(parts)}" for clause, parts in clauses.items() if parts)
-    return {"update": update, "condition": fill(when), "values": values}
+    parameters = {
+        "UpdateExpression": " ".join(f"{clause} {', '.join(parts)}" for clause, parts in clauses.items() if parts),
+        "ProjectionExpression": ", ".join(map(named, dict.fromkeys(read))),
+        **{parameter: fill(condition) for parameter, condition in conditions.items() if condition is not None},
+        "ExpressionAttributeNames": names,
+        "ExpressionAttributeValues": values,
+    }
+    # DynamoDB refuses an empty one.
+    return {parameter: value for parameter, value in parameters.items() if value}

@@ -1,40 +1,34 @@
-"""The few DynamoDB calls that our tables need, and how attributes are written and read.
-
-Many attribute names, like ``status``, are reserved words in DynamoDB. So an expression here says ``#status``, and
-`Table` adds the names behind the placeholders.
-"""
+"""The few DynamoDB calls that our tables need, and how attributes are read."""
 
 from __future__ import annotations
 
-import re
 from collections.abc import Mapping
 from dataclasses import dataclass
 from enum import StrEnum
 from itertools import count, islice
-from typing import TYPE_CHECKING, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Final, TypeVar, cast
 
 from botocore.exceptions import ClientError
 
 from handlers.common.aws import error_code
-from handlers.common.expressions import Change, Condition, rendered
+from handlers.common.expressions import Attribute, Change, Condition, item_of, path_of, rendered
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Sequence
+    from collections.abc import Callable, Iterable, Iterator, Sequence
 
     from mypy_boto3_dynamodb import DynamoDBClient
-    from mypy_boto3_dynamodb.type_defs import (
-        AttributeValueTypeDef,
-        QueryInputTypeDef,
-        TransactWriteItemTypeDef,
-        UpdateTypeDef,
-    )
+    from mypy_boto3_dynamodb.type_defs import AttributeValueTypeDef, QueryOutputTypeDef, TransactWriteItemTypeDef
+
+    from handlers.common.expressions import Value
 
 Item = Mapping[str, "AttributeValueTypeDef"]
 """An item, or a map inside one, in DynamoDB's own notation."""
 
 E = TypeVar("E", bound=StrEnum)
 
-_PLACEHOLDER = re.compile(r"#(\w+)")
+MOST_KEYS: Final = 100
+"""What BatchGetItem takes."""
+_SHOW_ITEM: Final = {"ReturnValuesOnConditionCheckFailure": "ALL_OLD"}
 
 
 class MalformedItemError(Exception):
@@ -42,6 +36,28 @@ class MalformedItemError(Exception):
 
     def __init__(self, attribute: str, expected: str) -> None:
         super().__init__(f"attribute {attribute} in the table must be {expected}; check the item before you try again")
+
+
+class UnreadAttributeError(Exception):
+    """The code asked for an attribute that its read left out. Nobody knows whether the item has it."""
+
+
+class Projection(Mapping[str, "AttributeValueTypeDef"]):
+    """The part of an item that a read asked for. Any other attribute raises, also for ``in`` and ``get``."""
+
+    def __init__(self, item: Item, asked: Iterable[str]) -> None:
+        self._item, self._asked = item, frozenset(asked)
+
+    def __getitem__(self, name: str) -> AttributeValueTypeDef:
+        if name not in self._asked:
+            raise UnreadAttributeError(f"attribute {name} was not read; add it to the projection, and to the role")
+        return self._item[name]
+
+    def __iter__(self) -> Iterator[str]:
+        return (name for name in self._item if name in self._asked)
+
+    def __len__(self) -> int:
+        return len(self._asked & self._item.keys())
 
 
 def s(value: str) -> AttributeValueTypeDef:
@@ -54,9 +70,23 @@ def n(value: int) -> AttributeValueTypeDef:
     return {"N": str(value)}
 
 
+def _find(item: Item, name: str) -> AttributeValueTypeDef | None:
+    *maps, last = path_of(name)
+    for outer in maps:
+        if (inner := submap(item, outer)) is None:
+            return None
+        item = inner
+    return item.get(last)
+
+
+def has(item: Item, name: str) -> bool:
+    """``name in item``, also for the member of a map."""
+    return _find(item, name) is not None
+
+
 def optional_text(item: Item, name: str) -> str | None:
     """The string ``name``; None if it is absent."""
-    attribute = item.get(name)
+    attribute = _find(item, name)
     if attribute is None:
         return None
     value = attribute.get("S")
@@ -75,7 +105,7 @@ def text(item: Item, name: str) -> str:
 
 def integer(item: Item, name: str) -> int:
     """The whole number ``name``."""
-    attribute = item.get(name, {})
+    attribute = _find(item, name) or {}
     try:
         return int(attribute.get("N", ""))
     except ValueError:
@@ -85,7 +115,7 @@ def integer(item: Item, name: str) -> int:
 
 def optional_integer(item: Item, name: str) -> int | None:
     """The whole number ``name``; None if it is absent."""
-    return integer(item, name) if name in item else None
+    return integer(item, name) if has(item, name) else None
 
 
 def member(item: Item, name: str, kind: type[E]) -> E:
@@ -100,7 +130,7 @@ def member(item: Item, name: str, kind: type[E]) -> E:
 
 def submap(item: Item, name: str) -> Item | None:
     """The map ``name``; None if it is absent."""
-    attribute = item.get(name)
+    attribute = _find(item, name)
     if attribute is None:
         return None
     value = attribute.get("M")
@@ -110,8 +140,10 @@ def submap(item: Item, name: str) -> Item | None:
 
 
 def submaps(item: Item, name: str) -> list[Item]:
-    """The maps in the list ``name``."""
-    values = [value.get("M") for value in item.get(name, {}).get("L", ())]
+    """The maps in the list ``name``; none if it is absent."""
+    if name not in item:
+        return []
+    values = [value.get("M") for value in item[name].get("L", ())]
     if not values or None in values:
         raise MalformedItemError(name, "a list of maps")
     return cast("list[Item]", values)
@@ -132,156 +164,91 @@ class Table:
     name: str
     key: str  # the key's attribute
 
-    def read(self, key: str, paths: Sequence[str]) -> Item | None:
-        """These attributes of the item (dots go into maps), read consistently; None if there is no item."""
-        projection = self._projection(paths)
-        answer = self.client.get_item(
-            TableName=self.name,
-            Key={self.key: s(key)},
-            ConsistentRead=True,
-            ProjectionExpression=projection,
-            ExpressionAttributeNames=_names(projection),
-        )
-        return answer.get("Item")
+    def read(self, key: str, attributes: Sequence[str]) -> Item | None:
+        """These attributes of the item, read consistently; None if there is no item."""
+        asked = (self.key, *attributes)  # with the key, an item that lacks all others differs from no item
+        answer = self.client.get_item(**self._item(key), ConsistentRead=True, **rendered(read=asked))
+        return Projection(answer["Item"], asked) if "Item" in answer else None
 
-    def read_many(self, keys: Collection[str], paths: Sequence[str]) -> dict[str, Item]:
-        """`read` for up to 100 keys in one call; those that have an item."""
-        if not keys:
-            return {}
-        projection = self._projection(paths)
-        answer = self.client.batch_get_item(
-            RequestItems={
-                self.name: {
-                    "Keys": [{self.key: s(key)} for key in dict.fromkeys(keys)],
-                    "ConsistentRead": True,
-                    "ProjectionExpression": projection,
-                    "ExpressionAttributeNames": _names(projection),
-                }
-            }
-        )
-        # A throttled table leaves keys out without an error. Read alone, each has the SDK's retries, or raises.
-        left_out = (key for left in answer["UnprocessedKeys"].values() for key in left["Keys"])
-        items = [*answer["Responses"].get(self.name, ()), *(self.read(text(key, self.key), paths) for key in left_out)]
+    def read_many(self, keys: Iterable[str], attributes: Sequence[str]) -> dict[str, Item]:
+        """`read` with one call for `MOST_KEYS`; those that have an item."""
+        asked, remaining = (self.key, *attributes), iter(dict.fromkeys(keys))
+        items: list[Item | None] = []
+        while batch := [{self.key: s(key)} for key in islice(remaining, MOST_KEYS)]:
+            request: Any = {"Keys": batch, "ConsistentRead": True, **rendered(read=asked)}
+            answer = self.client.batch_get_item(RequestItems={self.name: request})
+            items += (Projection(item, asked) for item in answer["Responses"].get(self.name, ()))
+            # A throttled table leaves keys out without an error. Read alone, each has the SDK's retries, or raises.
+            left_out = (key for left in answer["UnprocessedKeys"].values() for key in left["Keys"])
+            items += (self.read(text(key, self.key), attributes) for key in left_out)
         return {text(item, self.key): item for item in items if item is not None}
 
-    def keys_until(
-        self,
-        index: str,
-        *,
-        partition: tuple[str, str],
-        until: tuple[str, str],
-        since: str = "",
-        pages: int | None = None,
-    ) -> Iterator[str]:
-        """Keys of the items in one partition of an index, in its order, up to a value of the sort key.
+    def page(
+        self, index: str, keys: Condition, attributes: Sequence[str], only: Condition | None = None, **options: Any
+    ) -> QueryOutputTypeDef:
+        """One answer of Query, whose other parameters are the ``options``. ``only`` is its filter."""
+        expressions = rendered(read=attributes, KeyConditionExpression=keys, FilterExpression=only)
+        return self.client.query(TableName=self.name, IndexName=index, **expressions, **options)
 
-        ``partition`` and ``until`` are pairs of attribute and value. At most ``pages`` of 1 MB are read. An index lags
-        behind its table: `read` an item before you act on it.
+    def find(
+        self, index: str, keys: Condition, attributes: Sequence[str] = (), *, pages: int | None = None, **options: Any
+    ) -> Iterator[Item]:
+        """The entries of one partition of an index, in its order. At most ``pages`` of 1 MB are read.
+
+        An index lags behind its table: `read` an item before you act on it.
         """
-        (hash_key, value), (sort_key, last) = partition, until
-        condition = f"#{hash_key} = :partition AND #{sort_key} {'BETWEEN :since AND' if since else '<='} :until"
-        first = {":since": s(since)} if since else {}
-        request: QueryInputTypeDef = {
-            "TableName": self.name,
-            "IndexName": index,
-            "KeyConditionExpression": condition,
-            "ProjectionExpression": f"#{self.key}",
-            "ExpressionAttributeNames": _names(f"{condition} #{self.key}"),
-            "ExpressionAttributeValues": {":partition": s(value), ":until": s(last), **first},
-        }
+        asked = (self.key, *attributes)
         for _ in islice(count(), pages):
-            page = self.client.query(**request)
-            for item in page["Items"]:
-                yield text(item, self.key)
+            page = self.page(index, keys, asked, **options)
+            yield from (Projection(item, asked) for item in page["Items"])
             if "LastEvaluatedKey" not in page:
                 return
-            request["ExclusiveStartKey"] = page["LastEvaluatedKey"]
+            options["ExclusiveStartKey"] = page["LastEvaluatedKey"]
 
-    def insert(self, item: Item) -> bool:
+    def find_keys(self, index: str, keys: Condition, *, pages: int | None = None, **options: Any) -> Iterator[str]:
+        """The keys of what `find` finds."""
+        return (text(item, self.key) for item in self.find(index, keys, pages=pages, **options))
+
+    def insert(self, values: Mapping[Any, Value | None]) -> bool:
         """Write a whole new item. False, and nothing is written, if its key is taken."""
-        condition = f"attribute_not_exists(#{self.key})"
-        try:
-            self.client.put_item(
-                TableName=self.name,
-                Item=item,
-                ConditionExpression=condition,
-                ExpressionAttributeNames=_names(condition),
-            )
-        except ClientError as error:
-            if not _is_refusal(error):
-                raise
-            return False
-        return True
+        return _refusal(self.client.put_item, self._put(values)) is None
 
     def write(self, key: str, *changes: Change, when: Condition) -> bool:
-        """`update`, without placeholders."""
-        return self.update(key, **rendered(changes, when))
-
-    def update(self, key: str, *, update: str, condition: str, values: Item) -> bool:
         """One conditional write. False, and nothing is written, if the condition does not hold.
 
         It asks for no old values, so it never returns an attribute that the caller may not see.
         """
-        try:
-            self.client.update_item(**self._request(key, update, condition, values))
-        except ClientError as error:
-            if not _is_refusal(error):
-                raise
-            return False
-        return True
+        return _refusal(self.client.update_item, self._update(key, changes, when)) is None
 
-    def update_or_see(self, key: str, *, update: str, condition: str, values: Item) -> Refused | None:
-        """Like `update`, but returns what stood in its way. Only for tables without secrets."""
-        request = self._request(key, update, condition, values)
-        request["ReturnValuesOnConditionCheckFailure"] = "ALL_OLD"
-        try:
-            self.client.update_item(**request)
-        except ClientError as error:
-            if not _is_refusal(error):
-                raise
-            # This one error has an "Item". The stubs only know the fields that all errors share.
-            return Refused(cast("Mapping[str, Item]", error.response).get("Item"))
-        return None
+    def write_or_see(self, key: str, *changes: Change, when: Condition) -> Refused | None:
+        """Like `write`, but returns what stood in its way. Only for tables without secrets."""
+        return _refusal(self.client.update_item, self._update(key, changes, when) | _SHOW_ITEM)
 
-    def insertion(self, item: Item) -> TransactWriteItemTypeDef:
+    def insertion(self, values: Mapping[Any, Value | None]) -> TransactWriteItemTypeDef:
         """`insert` as part of a transaction. Only for tables without secrets: a refusal brings the item along."""
-        condition = f"attribute_not_exists(#{self.key})"
-        return {
-            "Put": {
-                "TableName": self.name,
-                "Item": item,
-                "ConditionExpression": condition,
-                "ExpressionAttributeNames": _names(condition),
-                "ReturnValuesOnConditionCheckFailure": "ALL_OLD",
-            }
-        }
+        return {"Put": self._put(values) | _SHOW_ITEM}
 
-    def change(self, key: str, *, update: str, condition: str, values: Item) -> TransactWriteItemTypeDef:
-        """`update` as part of a transaction. Only for tables without secrets: a refusal brings the item along."""
-        request = self._request(key, update, condition, values)
-        return {"Update": {**request, "ReturnValuesOnConditionCheckFailure": "ALL_OLD"}}
+    def change(self, key: str, *changes: Change, when: Condition) -> TransactWriteItemTypeDef:
+        """`write` as part of a transaction. Only for tables without secrets: a refusal brings the item along."""
+        return {"Update": self._update(key, changes, when) | _SHOW_ITEM}
 
-    def _projection(self, paths: Sequence[str]) -> str:
-        # With the key, an item that lacks every path differs from no item.
-        return ", ".join(".".join(f"#{part}" for part in path.split(".")) for path in (self.key, *paths))
+    def _item(self, key: str) -> Any:
+        return {"TableName": self.name, "Key": {str(self.key): s(key)}}
 
-    def _request(self, key: str, update: str, condition: str, values: Item) -> UpdateTypeDef:
-        request: UpdateTypeDef = {
-            "TableName": self.name,
-            "Key": {self.key: s(key)},
-            "UpdateExpression": update,
-            "ConditionExpression": condition,
-            "ExpressionAttributeNames": _names(f"{update} {condition}"),
-        }
-        if values:
-            # DynamoDB refuses an empty map.
-            request["ExpressionAttributeValues"] = values
-        return request
+    def _put(self, values: Mapping[Any, Value | None]) -> Any:
+        is_new = rendered(ConditionExpression=Attribute(self.key).absent)
+        return {"TableName": self.name, "Item": item_of(values), **is_new}
+
+    def _update(self, key: str, changes: Sequence[Change], when: Condition) -> Any:
+        return self._item(key) | rendered(changes, ConditionExpression=when)
 
 
-def _names(expression: str) -> dict[str, str]:
-    return {f"#{word}": word for word in _PLACEHOLDER.findall(expression)}
-
-
-def _is_refusal(error: ClientError) -> bool:
-    return error_code(error) == "ConditionalCheckFailedException"
+def _refusal(call: Callable[..., object], request: Mapping[str, object]) -> Refused | None:
+    try:
+        call(**request)
+    except ClientError as error:
+        if error_code(error) != "ConditionalCheckFailedException":
+            raise
+        # This one error may have an "Item". The stubs only know the fields that all errors share.
+        return Refused(cast("Mapping[str, Item]", error.response).get("Item"))
+    return None

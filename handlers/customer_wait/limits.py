@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Final
 
 DEFAULT_WAIT_SECONDS: Final = 900
-LONGEST_WAIT_SECONDS: Final = 3600
+PAY_DEADLINE_SECONDS: Final = 3600
 TICK_SECONDS: Final = 60
 """An order that nobody wakes checks its deadline this often. A Pix lives that much longer than the deadline."""
 LONGEST_GAP_SECONDS: Final = 180

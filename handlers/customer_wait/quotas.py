@@ -5,9 +5,10 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING, Final
 
-from handlers.common.table import Table, n, optional_text, s
+from handlers.common.expressions import Attribute
+from handlers.common.table import Table, optional_text
 from handlers.customer_wait.limits import LOOKS_PER_SECOND
-from handlers.order.orders import LONGEST_WAIT_SECONDS
+from handlers.order.orders import START_DEADLINE_SECONDS
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -16,7 +17,10 @@ if TYPE_CHECKING:
 
     from handlers.common.clock import Clock
 
-_KEPT_SECONDS: Final = 2 * LONGEST_WAIT_SECONDS
+_USED: Final = Attribute("usadas")
+_ORDERS: Final = Attribute("pedidos")
+_EXPIRES_AT: Final = Attribute("expiraEm")
+_KEPT_SECONDS: Final = 2 * START_DEADLINE_SECONDS
 
 
 class Quotas:
@@ -29,27 +33,15 @@ class Quotas:
     def take_look(self) -> bool:
         """Whether this second has room for one more look-up."""
         second = int(self._now())
-        return self._table.update(
-            f"consultas/{second}",
-            update="SET #usadas = if_not_exists(#usadas, :zero) + :um, #expiraEm = :fim",
-            condition="attribute_not_exists(#usadas) OR #usadas < :limite",
-            values={":zero": n(0), ":um": n(1), ":limite": n(LOOKS_PER_SECOND), ":fim": n(second + 60)},
-        )
+        room = _USED.absent | _USED.below(LOOKS_PER_SECOND)
+        return self._table.write(f"consultas/{second}", _USED.add(1, start=0), _EXPIRES_AT.set(second + 60), when=room)
 
     def orders_of(self, owner: str) -> dict[str, int]:
         """The customer's last orders with ``pagamento``, and when each was posted."""
-        item = self._table.read(f"cliente/{owner}", ("pedidos",)) or {}
-        return json.loads(optional_text(item, "pedidos") or "{}")
+        item = self._table.read(f"cliente/{owner}", (_ORDERS,)) or {}
+        return json.loads(optional_text(item, _ORDERS) or "{}")
 
     def replace_orders(self, owner: str, read: Mapping[str, int], new: Mapping[str, int]) -> bool:
         """False if they changed since they were read."""
-        return self._table.update(
-            f"cliente/{owner}",
-            update="SET #pedidos = :novos, #expiraEm = :fim",
-            condition="attribute_not_exists(#pedidos) OR #pedidos = :lidos",
-            values={
-                ":novos": s(json.dumps(new)),
-                ":lidos": s(json.dumps(read)),
-                ":fim": n(int(self._now()) + _KEPT_SECONDS),
-            },
-        )
+        changes = _ORDERS.set(json.dumps(new)), _EXPIRES_AT.set(int(self._now()) + _KEPT_SECONDS)
+        return self._table.write(f"cliente/{owner}", *changes, when=_ORDERS.absent | _ORDERS.equals(json.dumps(read)))

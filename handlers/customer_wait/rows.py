@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final
 
 from handlers.common.clock import from_iso, iso
-from handlers.common.table import Table, integer, optional_text, submap, text
+from handlers.common.table import Table, has, integer, optional_text, text
 from handlers.order import row
 from handlers.order.gateway import Method
 from handlers.order.outbox import EventType, entry
@@ -27,8 +27,7 @@ HINT_SECONDS: Final = 12
 """How long whoever wrote a hint tries to deliver it. Further hints meanwhile need nothing of their own."""
 _OPEN: Final = row.STATUS.equals(Status.RECEBIDO)
 _WANTED: Final = _OPEN & row.GAVE_UP_AT.absent
-_HINT: Final = row.LOOKS / "dica"
-_NEXT_KEY: Final = (row.CHARGE / "chave").add(1)
+_NEXT_KEY: Final = row.Charge.KEY.add(1)
 
 
 @dataclass(frozen=True)
@@ -46,7 +45,7 @@ class Waits:
     """Each write returns whether its condition held."""
 
     def __init__(self, client: DynamoDBClient, table: str, *, now: Clock) -> None:
-        self._table = Table(client, table, "pedidoId")
+        self._table = Table(client, table, row.ID)
         self._now = now
 
     def begin(self, order_id: str, method: Method, action: CustomerAction, pay_by: float) -> bool:
@@ -56,7 +55,7 @@ class Waits:
             order_id,
             row.ACTION.set(_as_shown(method, action, pay_by)),
             row.PAY_BY.set(iso(pay_by)),
-            row.LOOKS.set({"desde": now, "consulta": now, "dicas": 0}),
+            row.LOOKS.set({row.Looks.SINCE: now, row.Looks.LAST: now, row.Looks.HINTS: 0}),
             row.LIST.set(CUSTOMER_LIST),
             row.UPDATED_AT.set(now),
             _NEXT_KEY,
@@ -77,28 +76,28 @@ class Waits:
 
     def read(self, order_id: str, *, with_token: bool = False) -> Looks | None:
         """None unless the order has begun to wait and is still RECEBIDO."""
-        item = self._table.read(order_id, ("status", "espera", *(("tokenDaEspera",) if with_token else ()))) or {}
-        looks = submap(item, "espera")
-        if looks is None or text(item, "status") != Status.RECEBIDO:
+        item = self._table.read(order_id, (row.STATUS, row.LOOKS, *([row.WAIT_TOKEN] if with_token else [])))
+        if item is None or row.LOOKS not in item or text(item, row.STATUS) != Status.RECEBIDO:
             return None
-        since, last = (from_iso(text(looks, name)) for name in ("desde", "consulta"))
-        return Looks(since, last, "dica" in looks, integer(looks, "dicas"), optional_text(item, "tokenDaEspera"))
+        since, last = (from_iso(text(item, name)) for name in (row.Looks.SINCE, row.Looks.LAST))
+        token = optional_text(item, row.WAIT_TOKEN) if with_token else None
+        return Looks(since, last, has(item, row.Looks.HINT), integer(item, row.Looks.HINTS), token)
 
     def begin_look(self, order_id: str, hints: int) -> bool:
         """Written before the look-up, so that a hint which comes during it gets another."""
-        looked = (row.LOOKS / "consulta").set(iso(self._now())), (row.LOOKS / "dicas").set(hints)
-        return self._table.write(order_id, *looked, _HINT.remove(), row.WAIT_TOKEN.remove(), when=_WANTED)
+        looked = row.Looks.LAST.set(iso(self._now())), row.Looks.HINTS.set(hints)
+        return self._table.write(order_id, *looked, row.Looks.HINT.remove(), row.WAIT_TOKEN.remove(), when=_WANTED)
 
     def look_again(self, order_id: str) -> bool:
         """Have the next tick look, as after a hint that nobody delivers."""
-        return self._table.write(order_id, _HINT.set_once(iso(0)), when=_OPEN & row.LOOKS.exists)
+        return self._table.write(order_id, row.Looks.HINT.set_once(iso(0)), when=_OPEN & row.LOOKS.exists)
 
     def hint(self, order_id: str) -> bool:
         """Ask for a look-up. False if the order never waited, or somebody is delivering a hint already."""
         now = self._now()
         # Whatever the status: a condition on it would need the permission to write it.
-        when = row.LOOKS.exists & (_HINT.absent | _HINT.below(iso(now - HINT_SECONDS)))
-        return self._table.write(order_id, _HINT.set(iso(now)), when=when)
+        when = row.LOOKS.exists & (row.Looks.HINT.absent | row.Looks.HINT.below(iso(now - HINT_SECONDS)))
+        return self._table.write(order_id, row.Looks.HINT.set(iso(now)), when=when)
 
     def give_up(self, order_id: str) -> bool:
         """From now on no charge begins, and the next attempt cancels one that has."""

@@ -6,8 +6,10 @@ from typing import TYPE_CHECKING, Any
 
 from handlers.common.clock import iso
 from handlers.common.json_text import json_object
+from handlers.order import row
 from handlers.order.cases import CASES_INDEX, CaseList
 from handlers.order.orders import ORDER_ID
+from handlers.order.state import OrderState, attributes_for
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -27,8 +29,8 @@ def called_about(body: Mapping[str, Any]) -> str | None:
 
 def clear_calls(sqs: SQSClient, queue: str, orders: Table, *, now: Clock, until: float) -> None:
     """If no case waits, delete the calls about orders that have ended."""
-    waiting = ("lista", CaseList.WAITING)
-    if any(orders.keys_until(CASES_INDEX, partition=waiting, until=("criadoEm", iso(now())), pages=1)):
+    waiting = row.LIST.equals(CaseList.WAITING) & row.CREATED_AT.at_most(iso(now()))
+    if any(orders.find_keys(CASES_INDEX, waiting, pages=1)):
         return
     while now() < until:
         # Nothing is hidden: the alarm counts the messages that are visible.
@@ -42,6 +44,5 @@ def clear_calls(sqs: SQSClient, queue: str, orders: Table, *, now: Clock, until:
 
 def _is_over(body: str | None, orders: Table) -> bool:
     order_id = called_about(json_object(body))
-    marks = ("pendenteDesde", "esperaDesde", "cancelando")
-    row = orders.read(order_id, marks) if order_id is not None else None
-    return row is not None and not row.keys() & marks
+    item = orders.read(order_id, attributes_for(OrderState.at_rest)) if order_id is not None else None
+    return item is not None and OrderState(item).at_rest

@@ -10,18 +10,19 @@ from typing import TYPE_CHECKING, Final
 from handlers.cancellation import rules
 from handlers.cancellation.messages import execution_input
 from handlers.common.json_text import json_object
-from handlers.common.table import (
-    optional_text,
-)
+from handlers.common.table import optional_text
 from handlers.deciding.decisions import Choice, Decision, Entry, Progress
+from handlers.order import row
 from handlers.order.cases import SaleCause
-from handlers.order.sale import Cancellation, Origin, Sale
+from handlers.order.sale import Cancellation, Origin
+from handlers.order.state import OrderState
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from handlers.cancellation.sales import Sales
     from handlers.common.clock import Clock
+    from handlers.common.expressions import Attribute
     from handlers.common.table import Table
     from handlers.deciding.runner import DecisionRunner
     from handlers.saga.executions import Executions
@@ -33,7 +34,10 @@ CAUSES: Final[Mapping[str, str]] = {
     SaleCause.REVERSED: "payment_reversed",
 }
 """What commands and decisions call them."""
-_BY_HAND: Final[Mapping[SaleCause | None, str]] = {SaleCause.STOCK: "estoqueManual", SaleCause.REFUND: "estornoManual"}
+_BY_HAND: Final[Mapping[SaleCause | None, Attribute]] = {
+    SaleCause.STOCK: row.STOCK_BY_HAND,
+    SaleCause.REFUND: row.REFUND_BY_HAND,
+}
 
 
 @dataclass(frozen=True)
@@ -54,28 +58,29 @@ class SaleDecisionRunner:
         sale = self.sales.read(entry.order_id)
         if sale is None:
             return entry._replace(progress=Progress.CHANGED)
+        state = OrderState(sale.item)
         if cancels:
-            return self._cancel(decision, entry, sale)
+            return self._cancel(decision, entry, state)
         if entry.progress is Progress.QUEUED:
-            return entry._replace(progress=self._answer_case(decision, entry.seen, sale))
-        if sale.asked_at == entry.seen:
+            return entry._replace(progress=self._answer_case(decision, entry.seen, state))
+        if state.asked_at == entry.seen:
             self.sales.leave_list(sale)
             return entry
-        return entry._replace(progress=_progress(sale, sale.cancellations[-1]))
+        return entry._replace(progress=_progress(state, sale.cancellations[-1]))
 
-    def _cancel(self, decision: Decision, entry: Entry, sale: Sale) -> Entry:
-        answer = decision.answer
+    def _cancel(self, decision: Decision, entry: Entry, state: OrderState) -> Entry:
+        answer, sale = decision.answer, state.sale
         request = rules.CancelRequest(
             Origin.SUPPORT, decision.id, dict(answer.units), answer.restock, answer.by, answer.why
         )
         accepted = rules.earlier(sale, request)
         if not isinstance(accepted, Cancellation):
             with suppress(rules.NotCancellableError):
-                if sale.version == entry.seen:
+                if state.version == entry.seen:
                     written = self.sales.accept(sale, rules.cancellation(sale, request, self.now()))
                     return self.advance(decision, entry) if written else entry
             return entry._replace(progress=Progress.CHANGED)
-        if not sale.settled:
+        if not state.saga_ended:
             # It was never paid. The order saga ends first, and finds nothing to capture.
             retry = replace(decision, answer=replace(answer, choice=Choice.RETRY))
             moved = self.order_saga.advance(retry, entry._replace(seen=entry.seen.rpartition("/")[2]))
@@ -83,16 +88,21 @@ class SaleDecisionRunner:
             return moved._replace(seen=entry.seen, progress=progress)
         if sale.running == accepted and self.executions.of_cancellation(sale.order_id, accepted.number) is None:
             self.executions.start_cancellation(sale.order_id, accepted.number, execution_input(sale), after=None)
-        return entry._replace(progress=_progress(sale, accepted))
+        return entry._replace(progress=_progress(state, accepted))
 
-    def _answer_case(self, decision: Decision, seen: str, sale: Sale) -> Progress:
-        row = self.orders.read(sale.order_id, ("esperaDesde", "tokenDoCaso", "resolucao")) or {}
-        recorded = json_object(optional_text(row, "resolucao")).get("decisaoId") == decision.id
+    def _answer_case(self, decision: Decision, seen: str, state: OrderState) -> Progress:
+        sale = state.sale
+        item = self.orders.read(sale.order_id, (row.ASKED_AT, row.CASE_TOKEN, row.DECISION)) or {}
+        recorded = json_object(optional_text(item, row.DECISION)).get("decisaoId") == decision.id
         taken = Progress.DONE if decision.cause == CAUSES[SaleCause.REVERSED] else Progress.UNDER_WAY
-        if not sale.asked_at == seen == optional_text(row, "esperaDesde"):
+        if not state.asked_at == seen == OrderState(item).asked_at:
             return taken if recorded else Progress.CHANGED
-        closes, body, token = decision.answer.choice is Choice.CLOSE, decision.body(), optional_text(row, "tokenDoCaso")
-        if sale.cause is SaleCause.REVERSED:
+        closes, body, token = (
+            decision.answer.choice is Choice.CLOSE,
+            decision.body(),
+            optional_text(item, row.CASE_TOKEN),
+        )
+        if state.sale_cause is SaleCause.REVERSED:
             return taken if closes and self.sales.ship_anyway(sale, body) else Progress.CHANGED
         if token and self.executions.answer(token, json.dumps(body, ensure_ascii=False)):
             return taken
@@ -100,13 +110,13 @@ class SaleDecisionRunner:
         last = self.executions.of_cancellation(sale.order_id, number)
         if last is not None and last.is_alive:
             return taken if recorded else Progress.QUEUED
-        reopened = self.sales.reopen(sale, body, by_hand=_BY_HAND.get(sale.cause, "") if closes else "")
+        reopened = self.sales.reopen(sale, body, by_hand=_BY_HAND.get(state.sale_cause) if closes else None)
         started = reopened and self.executions.start_cancellation(
             sale.order_id, number, execution_input(sale), after=last
         )
         return taken if started else Progress.QUEUED
 
 
-def _progress(sale: Sale, cancellation: Cancellation) -> Progress:
+def _progress(state: OrderState, cancellation: Cancellation) -> Progress:
     ends = {"CONCLUIDO": Progress.DONE, "EM_ANALISE": Progress.FAILED}
-    return ends.get(sale.state_of(cancellation), Progress.UNDER_WAY)
+    return ends.get(state.progress_of(cancellation), Progress.UNDER_WAY)

@@ -8,7 +8,8 @@ from enum import StrEnum
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from handlers.common.clock import iso
-from handlers.common.table import Table, integer, n, optional_integer, optional_text, s, text
+from handlers.common.expressions import Attribute
+from handlers.common.table import Table, integer, optional_integer, optional_text, text
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -23,10 +24,17 @@ OPEN, ENDED = "ABERTA", "TERMINADA"
 MOST_ORDERS: Final = 1000
 """Of one decision. It is one item, which holds 400 KB."""
 
-_ATTRIBUTES: Final = (
-    *("criadaEm", "resposta", "causa", "pedidos", "esperaGateway"),
-    *("ocupadaAte", "paradaPor", "terminadaEm"),
-)
+_ID: Final = Attribute("decisaoId")
+_CREATED_AT: Final = Attribute("criadaEm")
+_ANSWER: Final = Attribute("resposta")
+_CAUSE: Final = Attribute("causa")
+_ENTRIES: Final = Attribute("pedidos")
+_STATE: Final = Attribute("situacao")
+_WAITS_FOR_GATEWAY: Final = Attribute("esperaGateway")
+_HELD_UNTIL: Final = Attribute("ocupadaAte")
+_STOPPED_BY: Final = Attribute("paradaPor")
+_ENDED_AT: Final = Attribute("terminadaEm")
+_ATTRIBUTES: Final = (_CREATED_AT, _ANSWER, _CAUSE, _ENTRIES, _WAITS_FOR_GATEWAY, _HELD_UNTIL, _STOPPED_BY, _ENDED_AT)
 
 
 class Choice(StrEnum):
@@ -123,19 +131,12 @@ class Decisions:
     """The table. People add and stop decisions; the decider writes how far they are."""
 
     def __init__(self, client: DynamoDBClient, table: str) -> None:
-        self._table = Table(client, table, "decisaoId")
+        self._table = Table(client, table, _ID)
 
     def add(self, decision: Decision) -> None:
         """Write it down, unless it is there already."""
-        self._table.insert(
-            {
-                "decisaoId": s(decision.id),
-                "criadaEm": s(decision.created_at),
-                "resposta": s(json.dumps(decision.body(), ensure_ascii=False)),
-                "causa": s(decision.cause),
-                **_progress(decision),
-            }
-        )
+        answer = {_ANSWER: json.dumps(decision.body(), ensure_ascii=False), _CAUSE: decision.cause}
+        self._table.insert({_ID: decision.id, _CREATED_AT: decision.created_at, **answer, **_progress(decision)})
 
     def read(self, decision_id: str) -> Decision | None:
         """The decision; None if there is none."""
@@ -145,54 +146,44 @@ class Decisions:
     def open(self, now: float) -> Iterator[str]:
         """Ids of those that have not ended, oldest first."""
         # Their time is that of a person's clock, which may be ahead.
-        until = ("criadaEm", iso(now + 3600))
-        return self._table.keys_until(DECISIONS_INDEX, partition=("situacao", OPEN), until=until, pages=1)
+        keys = _STATE.equals(OPEN) & _CREATED_AT.at_most(iso(now + 3600))
+        return self._table.find_keys(DECISIONS_INDEX, keys, pages=1)
+
+    def ended(self, most: int) -> Iterator[str]:
+        """Ids of the last ones that have ended, newest first."""
+        return self._table.find_keys(DECISIONS_INDEX, _STATE.equals(ENDED), pages=1, ScanIndexForward=False, Limit=most)
 
     def stop(self, decision_id: str, by: str) -> bool:
         """Begin no more of its orders. False if it has ended, or was stopped before."""
-        return self._table.update(
-            decision_id,
-            update="SET #paradaPor = :by",
-            condition="#situacao = :open AND attribute_not_exists(#paradaPor)",
-            values={":by": s(by), ":open": s(OPEN)},
-        )
+        return self._table.write(decision_id, _STOPPED_BY.set(by), when=_STATE.equals(OPEN) & _STOPPED_BY.absent)
 
     def hold(self, decision_id: str, *, now: float, until: int) -> bool:
         """Keep other runs away from it. False if one of them has it, or it has ended."""
-        return self._table.update(
-            decision_id,
-            update="SET #ocupadaAte = :until",
-            condition="#situacao = :open AND (attribute_not_exists(#ocupadaAte) OR #ocupadaAte < :now)",
-            values={":until": n(until), ":now": n(int(now)), ":open": s(OPEN)},
-        )
+        free = _HELD_UNTIL.absent | _HELD_UNTIL.below(int(now))
+        return self._table.write(decision_id, _HELD_UNTIL.set(until), when=_STATE.equals(OPEN) & free)
 
     def save(self, decision: Decision) -> bool:
         """Write how far it is. False if another run has taken it over."""
-        progress = _progress(decision)
-        values = {f":{name}": value for name, value in progress.items()}
-        return self._table.update(
-            decision.id,
-            update=f"SET {', '.join(f'#{name} = :{name}' for name in progress)}",
-            condition="#ocupadaAte = :until AND #situacao = :open",
-            values={**values, ":until": n(decision.held_until), ":open": s(OPEN)},
-        )
+        changes = (attribute.set(value) for attribute, value in _progress(decision).items())
+        when = _HELD_UNTIL.equals(decision.held_until) & _STATE.equals(OPEN)
+        return self._table.write(decision.id, *changes, when=when)
 
 
-def _progress(decision: Decision) -> Item:
+def _progress(decision: Decision) -> dict[Attribute, str | int]:
     return {
-        "pedidos": s(json.dumps(decision.entries, separators=(",", ":"))),
-        "esperaGateway": n(int(decision.waits_for_gateway)),
-        "situacao": s(ENDED if decision.ended_at else OPEN),
-        **({"terminadaEm": s(decision.ended_at)} if decision.ended_at else {}),
+        _ENTRIES: json.dumps(decision.entries, separators=(",", ":")),
+        _WAITS_FOR_GATEWAY: int(decision.waits_for_gateway),
+        _STATE: ENDED if decision.ended_at else OPEN,
+        **({_ENDED_AT: decision.ended_at} if decision.ended_at else {}),
     }
 
 
 def _decision(item: Item) -> Decision:
-    body = json.loads(text(item, "resposta"))
-    entries = (Entry(*fields) for fields in json.loads(text(item, "pedidos")))
+    body = json.loads(text(item, _ANSWER))
+    entries = (Entry(*fields) for fields in json.loads(text(item, _ENTRIES)))
     return Decision(
-        id=text(item, "decisaoId"),
-        created_at=text(item, "criadaEm"),
+        id=text(item, _ID),
+        created_at=text(item, _CREATED_AT),
         answer=Answer(
             Choice(body["decisao"]),
             body["responsavel"],
@@ -203,10 +194,10 @@ def _decision(item: Item) -> Decision:
             tuple(body.get("itens", {}).items()),
             "reporEstoque" in body,
         ),
-        cause=text(item, "causa"),
+        cause=text(item, _CAUSE),
         entries=tuple(entry._replace(progress=Progress(entry.progress)) for entry in entries),
-        waits_for_gateway=bool(integer(item, "esperaGateway")),
-        held_until=optional_integer(item, "ocupadaAte") or 0,
-        stopped_by=optional_text(item, "paradaPor"),
-        ended_at=optional_text(item, "terminadaEm"),
+        waits_for_gateway=bool(integer(item, _WAITS_FOR_GATEWAY)),
+        held_until=optional_integer(item, _HELD_UNTIL) or 0,
+        stopped_by=optional_text(item, _STOPPED_BY),
+        ended_at=optional_text(item, _ENDED_AT),
     )

@@ -1,6 +1,6 @@
-"""The Python names that the first release's docs import, beside today's. New code does not use them.
+"""The Python names that earlier releases had, beside today's. New code does not use them.
 
-They are set when their module is imported by its old path, so the type checker does not offer them. That release's
+They are set when their module is imported by its old path, so the type checker does not offer them. The first release's
 commands and settings are in `infra.aliases`, which the functions' zips do not hold.
 """
 
@@ -15,7 +15,7 @@ from typing import Any, Final
 
 NAMES: Final[dict[str, dict[str, str | None]]] = {
     "aws": {"dynamodb_once": None},
-    "claim": {"reivindicar": "claim"},
+    "claim": {"reivindicar": "begin_undo", "claim": "begin_undo"},
     "credentials": {
         "COBRANCA": "CHARGE",
         "ESTORNO": "REFUND",
@@ -40,6 +40,7 @@ NAMES: Final[dict[str, dict[str, str | None]]] = {
         "LivroDePagamentos.marcar_duvidosa": "mark_in_doubt",
     },
     "orders": {
+        "LONGEST_WAIT_SECONDS": "START_DEADLINE_SECONDS",
         "Pedidos": "Orders",
         "Pedidos.__init__": "__init__",
         "Pedidos.ler_status": "read_status",
@@ -47,6 +48,8 @@ NAMES: Final[dict[str, dict[str, str | None]]] = {
         "Pedidos.marcar_compensando": "mark_compensating",
         "Pedidos.encerrar_pendencia": "take_out_of_pending",
     },
+    "paid": {"is_paid": None, "is_announced": None},
+    "sale": {"SALE_ATTRIBUTES": "handlers.cancellation.sales:SALE_ATTRIBUTES"},
     "status": {
         "Etapa": "StepName",
         "Etapa.RESERVAR_ESTOQUE": "RESERVE_STOCK",
@@ -58,7 +61,7 @@ NAMES: Final[dict[str, dict[str, str | None]]] = {
     },
     "wiring": {"pedidos": "orders", "livro": "ledger"},
 }
-"""By module of `handlers.domain`. None: there is no successor."""
+"""By module of `handlers.domain`. ``module:name``: it is in another module. None: there is no successor."""
 
 _KEYWORDS: Final = {"pedido_id": "order_id", "pedidos": "orders", "tabela": "table", "agora": "now"}
 
@@ -76,8 +79,9 @@ def add_aliases(old_path: str) -> None:
         if name not in names:
             raise AttributeError(f"module {old_path!r} has no attribute {name!r}")
         if (new := names[name]) is None:
-            raise ImportError(f"{old_path}.{name} of the first release has no successor: see docs/upgrading.md")
-        return _alias(module, new)
+            raise ImportError(f"{old_path}.{name} has no successor: see docs/upgrading.md")
+        elsewhere, _, new = new.rpartition(":")
+        return _alias(import_module(elsewhere) if elsewhere else module, new)
 
     vars(module)["__getattr__"] = missing
     for path, new in names.items():

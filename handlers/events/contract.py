@@ -6,6 +6,7 @@ import json
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from handlers.common.table import integer, member, optional_text, text
+from handlers.order import row
 from handlers.order.basket import lines_from
 from handlers.order.outbox import EventType, entries
 from handlers.order.status import Status
@@ -37,17 +38,17 @@ class Event(NamedTuple):
     detail: str
 
 
-def events_of(row: Item) -> Iterator[Event]:
+def events_of(item: Item) -> Iterator[Event]:
     """Every event of the order so far."""
-    order_id = text(row, "pedidoId")
+    order_id = text(item, row.ID)
     order = {
-        "itens": [line.as_json() for line in lines_from(row)],
-        "valorCentavos": integer(row, "valorCentavos"),
-        **({"comprador": text(row, "comprador")} if "comprador" in row else {}),
+        "itens": [line.as_json() for line in lines_from(item)],
+        "valorCentavos": integer(item, row.AMOUNT),
+        **({"comprador": text(item, row.CUSTOMER)} if row.CUSTOMER in item else {}),
     }
     announced = None
-    for sequence, entry in enumerate(entries(row), start=1):
-        status, kind = member(entry, "status", Status), optional_text(entry, "tipo")
+    for sequence, entry in enumerate(entries(item), start=1):
+        status, kind = member(entry, row.Event.STATUS, Status), optional_text(entry, row.Event.TYPE)
         if kind is None:
             if status is announced:
                 continue
@@ -57,9 +58,9 @@ def events_of(row: Item) -> Iterator[Event]:
             "sequencia": sequence,
             "pedidoId": order_id,
             "status": status,
-            "ocorridoEm": text(entry, "em"),
+            "ocorridoEm": text(entry, row.Event.AT),
             **order,
-            **({"motivo": optional_text(entry, "motivo")} if kind == EventType.FAILED else {}),
-            **json.loads(optional_text(entry, "dados") or "{}"),
+            **({"motivo": optional_text(entry, row.Event.REASON)} if kind == EventType.FAILED else {}),
+            **json.loads(optional_text(entry, row.Event.DATA) or "{}"),
         }
         yield Event(order_id, sequence, kind, json.dumps(detail, ensure_ascii=False, separators=(",", ":")))

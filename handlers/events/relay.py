@@ -5,13 +5,11 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from handlers.common.table import MalformedItemError, member, optional_integer, optional_text, text
+from handlers.common.table import MalformedItemError, optional_integer, optional_text, text
 from handlers.events.contract import SOURCE, Event, events_of
-from handlers.order.first_release import UnmigratedRowError
-from handlers.order.outbox import entries, status_entry
-from handlers.order.paid import is_announced
-from handlers.order.row import EVENTS, PUBLISHED, STATUS
-from handlers.order.status import Status
+from handlers.order import row
+from handlers.order.outbox import status_entry, statuses
+from handlers.order.state import OrderState, attributes_for
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Sequence
@@ -24,9 +22,9 @@ MOST_ORDERS: Final = 100
 """In one call of the publisher: what BatchGetItem takes."""
 _MOST_EVENTS: Final = 10
 """What PutEvents takes."""
-_ATTRIBUTES: Final = (
-    *("eventos", "publicados", "itens", "valorCentavos", "comprador"),
-    *("status", "motivo", "atualizadoEm", "migradoEm"),
+_ATTRIBUTES: Final = attributes_for(
+    *(OrderState.announced, OrderState.status, row.EVENTS, row.PUBLISHED),
+    *(row.AMOUNT, row.CUSTOMER, row.REASON, row.UPDATED_AT),
 )
 
 
@@ -53,27 +51,27 @@ class Relay:
         """Send the orders' new events; with ``again``, all of them."""
         due: list[Event] = []
         unreadable: list[str] = []
-        for order_id, row in self.orders.read_many(order_ids, _ATTRIBUTES).items():
+        for order_id, item in self.orders.read_many(order_ids, _ATTRIBUTES).items():
             try:
-                due += self._due(order_id, row, again=again)
-            except (MalformedItemError, UnmigratedRowError, TypeError, ValueError):
+                due += self._due(order_id, item, again=again)
+            except (MalformedItemError, TypeError, ValueError):
                 unreadable.append(order_id)
         for first in range(0, len(due), _MOST_EVENTS):
             self._send(due[first : first + _MOST_EVENTS])
         return Relayed(len(due), unreadable)
 
-    def _due(self, order_id: str, row: Item, *, again: bool) -> list[Event]:
-        if "eventos" not in row or not is_announced(row):
+    def _due(self, order_id: str, item: Item, *, again: bool) -> list[Event]:
+        state = OrderState(item)
+        if row.EVENTS not in item or not state.announced:
             return []
-        status = member(row, "status", Status)
-        written = [text(entry, "status") for entry in entries(row) if "tipo" not in entry]
+        status, written = state.status, statuses(item)
         if written and written[-1] != status:
             # An execution of an older saga version writes its status without an entry.
-            missing = status_entry(status, text(row, "atualizadoEm"), optional_text(row, "motivo"))
-            self.orders.write(order_id, EVENTS.append(missing), when=STATUS.equals(status))
-            row = self.orders.read_many([order_id], _ATTRIBUTES).get(order_id, row)
-        cursor = 0 if again else optional_integer(row, "publicados") or 0
-        return [event for event in events_of(row) if event.sequence > cursor]
+            missing = status_entry(status, text(item, row.UPDATED_AT), optional_text(item, row.REASON))
+            self.orders.write(order_id, row.EVENTS.append(missing), when=row.STATUS.equals(status))
+            item = self.orders.read_many([order_id], _ATTRIBUTES).get(order_id, item)
+        cursor = 0 if again else optional_integer(item, row.PUBLISHED) or 0
+        return [event for event in events_of(item) if event.sequence > cursor]
 
     def _send(self, events: Sequence[Event]) -> None:
         results = self.client.put_events(
@@ -91,7 +89,7 @@ class Relay:
             elif event.order_id not in refused:
                 cursors[event.order_id] = event.sequence
         for order_id, cursor in cursors.items():
-            behind = PUBLISHED.absent | PUBLISHED.below(cursor)
-            self.orders.write(order_id, PUBLISHED.set(cursor), when=EVENTS.exists & behind)
+            behind = row.PUBLISHED.absent | row.PUBLISHED.below(cursor)
+            self.orders.write(order_id, row.PUBLISHED.set(cursor), when=row.EVENTS.exists & behind)
         if refused:
             raise EventsRefusedError(f"EventBridge refused events, by order: {refused}")

@@ -9,8 +9,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from handlers.common.clock import iso
-from handlers.common.table import Table, s
-from handlers.order.row import EXPRESS_AT, LIST, MAY_GO_EXPRESS, RESENT, STATUS
+from handlers.common.table import Table
+from handlers.order.row import EXPRESS_AT, ID, LIST, MAY_GO_EXPRESS, RESENT, STATUS
+from handlers.order.state import OrderState, attributes_for
 from handlers.order.status import Status
 
 if TYPE_CHECKING:
@@ -25,7 +26,7 @@ class Lane:
     """The lane's marks in the orders table."""
 
     def __init__(self, client: DynamoDBClient, table: str, *, now: Clock) -> None:
-        self._table = Table(client, table, "pedidoId")
+        self._table = Table(client, table, ID)
         self._now = now
 
     def enter(self, order_id: str) -> bool:
@@ -39,6 +40,6 @@ class Lane:
         self._table.write(order_id, MAY_GO_EXPRESS.remove(), when=_UNSTARTED)
 
     def left_unsettled(self, order_id: str) -> bool:
-        """Whether the order is confirmed, and neither settled nor a person's."""
-        row = self._table.read(order_id, ("status", "pendenteDesde", "caso")) or {}
-        return row.get("status") == s(Status.CONFIRMADO) and "pendenteDesde" in row and "caso" not in row
+        """Whether Express confirmed the order, and left the rest to another run."""
+        item = self._table.read(order_id, attributes_for(OrderState.status, OrderState.in_express_lane))
+        return item is not None and (state := OrderState(item)).status is Status.CONFIRMADO and state.in_express_lane

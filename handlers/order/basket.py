@@ -10,8 +10,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final, TypeAlias
 
-from handlers.common.table import integer, n, s, submaps, text
-from handlers.order.first_release import UnmigratedRowError
+from handlers.common.expressions import encoded
+from handlers.common.table import MalformedItemError, integer, submaps, text
+from handlers.order import row
 
 if TYPE_CHECKING:
     from mypy_boto3_dynamodb.type_defs import AttributeValueTypeDef
@@ -25,6 +26,13 @@ TEST_SKU_PREFIX: Final = "cesta-doctor-"
 TEST_SKU_LETTERS: Final = 24
 TEST_SKU: Final = re.compile(rf"{TEST_SKU_PREFIX}[a-z]{{{TEST_SKU_LETTERS}}}")
 """The product that `cesta doctor --order` makes for one run. Its random letters cannot be guessed."""
+
+
+class UnmigratedRowError(MalformedItemError):
+    """The row is still as the first release wrote it."""
+
+    def __init__(self, attribute: str) -> None:
+        super().__init__(attribute, "present: a row of the first release needs `cesta migrate`")
 
 
 @dataclass(frozen=True, order=True)
@@ -65,19 +73,17 @@ def is_test_order(lines: Lines) -> bool:
 
 def as_attribute(lines: Lines) -> AttributeValueTypeDef:
     """The lines as an attribute of the order's row."""
-    return {
-        "L": [
-            {"M": {"sku": s(line.sku), "quantidade": n(line.quantity), "precoCentavos": n(line.price_cents)}}
-            for line in lines
-        ]
-    }
+    entries = (
+        {row.Line.SKU: one.sku, row.Line.QUANTITY: one.quantity, row.Line.PRICE: one.price_cents} for one in lines
+    )
+    return {"L": [*map(encoded, entries)]}
 
 
 def lines_from(item: Item) -> tuple[OrderLine, ...]:
     """The lines in an order's row."""
-    if "itens" not in item:
-        raise UnmigratedRowError("itens")
+    if row.LINES not in item:
+        raise UnmigratedRowError(row.LINES)
     return tuple(
-        OrderLine(text(line, "sku"), integer(line, "quantidade"), integer(line, "precoCentavos"))
-        for line in submaps(item, "itens")
+        OrderLine(text(line, row.Line.SKU), integer(line, row.Line.QUANTITY), integer(line, row.Line.PRICE))
+        for line in submaps(item, row.LINES)
     )

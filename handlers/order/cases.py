@@ -5,9 +5,11 @@ from __future__ import annotations
 from enum import StrEnum
 from typing import Final
 
+from handlers.order import row
+
 CASES_INDEX: Final = "casos"
 """Sparse index of ``cesta-pedidos``: hash key ``lista``, sort key ``criadoEm``."""
-CASE_MARKS: Final = ("esperaDesde", "tokenDoCaso")
+CASE_MARKS: Final = (str(row.ASKED_AT), str(row.CASE_TOKEN))
 """In the row while it waits for a person: when they were last asked, and the task token if an execution waits."""
 
 

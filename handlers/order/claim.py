@@ -1,4 +1,4 @@
-"""Claims an order for undoing. The first compensation of the saga does this, so that the order cannot be confirmed."""
+"""Begins to undo an order. The first compensation of the saga does this, so that the order cannot be confirmed."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ if TYPE_CHECKING:
     from handlers.order.orders import Orders
 
 
-def claim(order_id: str, orders: Orders) -> bool:
+def begin_undo(order_id: str, orders: Orders) -> bool:
     """Make the order COMPENSANDO. False if it was closed before, so that there is nothing to undo."""
     if orders.mark_compensating(order_id):
         return True

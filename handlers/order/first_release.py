@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from handlers.common.table import MalformedItemError, submap
+from handlers.common.table import has
+from handlers.order import row
+from handlers.order.basket import UnmigratedRowError
 from handlers.order.errors import ErroInesperado
 from handlers.order.gateway import RefundState
 
@@ -16,18 +18,10 @@ OLD_GATEWAY: Final = "legado"
 """``cobranca.gateway`` of a migrated payment. No adapter speaks that gateway's protocol, so it is never called."""
 
 
-class UnmigratedRowError(MalformedItemError):
-    """The row is still as the first release wrote it."""
-
-    def __init__(self, attribute: str) -> None:
-        super().__init__(attribute, "present: a row of the first release needs `cesta migrate`")
-
-
 def require_migrated_ledger(item: Item) -> None:
     """Raise `UnmigratedRowError` if the row has a payment in the first release's form."""
-    charge = submap(item, "cobranca") or {}
-    if "valorCentavos" in charge and "gateway" not in charge:
-        raise UnmigratedRowError("cobranca.gateway")
+    if has(item, row.Charge.FIRST_RELEASE_AMOUNT) and not has(item, row.Charge.GATEWAY):
+        raise UnmigratedRowError(row.Charge.GATEWAY)
 
 
 def require_nothing_owed(order_id: str, entry: OrderPayment) -> None:

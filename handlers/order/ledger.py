@@ -13,9 +13,10 @@ from enum import StrEnum
 from typing import TYPE_CHECKING, Final
 
 from handlers.common.clock import from_iso, iso
-from handlers.common.table import Table, integer, member, optional_integer, optional_text, submap, text
+from handlers.common.table import Table, has, integer, member, optional_integer, optional_text, submap, text
+from handlers.order import row
 from handlers.order.gateway import Method, PaymentRef, PaymentState, Refund, RefundState, Refusal, Rejection
-from handlers.order.row import CANCELLING, CARD_TOKEN, CHARGE, GAVE_UP_AT, REFUNDS, STATUS, UPDATED_AT
+from handlers.order.row import Charge
 from handlers.order.status import Status
 
 if TYPE_CHECKING:
@@ -27,19 +28,16 @@ if TYPE_CHECKING:
     from handlers.order.gateway import Payment
 
 CHARGE_ATTRIBUTES: Final = (
-    *("status", "cobranca", "valorCentavos", "cartaoToken", "clienteGateway"),
-    *("meio", "urlRetorno", "pagarAte", "desistiuEm"),
+    *(row.STATUS, row.CHARGE, row.AMOUNT, row.CARD_TOKEN, row.GATEWAY_CUSTOMER),
+    *(row.METHOD, row.RETURN_URL, row.PAY_BY, row.GAVE_UP_AT),
 )
 """What `PaymentLedger.read_to_charge` reads. Nothing else reads the card token."""
 
-PAYMENT_ATTRIBUTES: Final = ("status", "cobranca", "estornos")
+PAYMENT_ATTRIBUTES: Final = (row.STATUS, row.CHARGE, row.REFUNDS)
 """What `PaymentLedger.read` reads."""
 
 
-_STATE: Final = CHARGE / "estado"
-_TAKEN: Final = CHARGE / "capturadoCentavos"
-_KEY: Final = CHARGE / "chave"
-_WANTED: Final = STATUS.equals(Status.RECEBIDO) & GAVE_UP_AT.absent
+_WANTED: Final = row.STATUS.equals(Status.RECEBIDO) & row.GAVE_UP_AT.absent
 """The card is tried only while the customer has not given up."""
 
 
@@ -75,7 +73,7 @@ class LedgerCharge:
     @property
     def unpaid_cents(self) -> int:
         """What was neither captured nor waived."""
-        return 0 if self.waived else max(self.amount_cents - self.taken_cents, 0)
+        return left_to_pay(self.amount_cents, self.taken_cents, waived=self.waived)
 
     def ref(self, order_id: str) -> PaymentRef:
         """For the gateway to find it."""
@@ -114,7 +112,7 @@ class PaymentLedger:
     """The ledger of every order. Each write returns whether its condition held."""
 
     def __init__(self, client: DynamoDBClient, table: str, *, now: Clock) -> None:
-        self._table = Table(client, table, "pedidoId")
+        self._table = Table(client, table, row.ID)
         self._now = now
 
     def read_to_charge(self, order_id: str) -> OrderToCharge | None:
@@ -123,15 +121,15 @@ class PaymentLedger:
         if item is None:
             return None
         return OrderToCharge(
-            status=member(item, "status", Status),
-            amount_cents=integer(item, "valorCentavos"),
+            status=member(item, row.STATUS, Status),
+            amount_cents=integer(item, row.AMOUNT),
             charge=charge_from(item),
-            card_token=optional_text(item, "cartaoToken"),
-            gateway_customer=optional_text(item, "clienteGateway"),
+            card_token=optional_text(item, row.CARD_TOKEN),
+            gateway_customer=optional_text(item, row.GATEWAY_CUSTOMER),
             method=method_from(item),
-            return_url=optional_text(item, "urlRetorno"),
-            pay_by=from_iso(text(item, "pagarAte")) if "pagarAte" in item else None,
-            gave_up="desistiuEm" in item,
+            return_url=optional_text(item, row.RETURN_URL),
+            pay_by=from_iso(text(item, row.PAY_BY)) if row.PAY_BY in item else None,
+            gave_up=row.GAVE_UP_AT in item,
         )
 
     def read(self, order_id: str) -> OrderPayment | None:
@@ -139,11 +137,11 @@ class PaymentLedger:
         item = self._table.read(order_id, PAYMENT_ATTRIBUTES)
         if item is None:
             return None
-        return OrderPayment(member(item, "status", Status), charge_from(item), refunds_from(item))
+        return OrderPayment(member(item, row.STATUS, Status), charge_from(item), refunds_from(item))
 
     def is_free(self, order_id: str) -> bool:
         """Whether the order costs nothing, and so never gets a payment."""
-        return optional_integer(self._table.read(order_id, ("valorCentavos",)) or {}, "valorCentavos") == 0
+        return optional_integer(self._table.read(order_id, (row.AMOUNT,)) or {}, row.AMOUNT) == 0
 
     # --- The charge ---
 
@@ -154,29 +152,29 @@ class PaymentLedger:
         stays, so all attempts try the same card.
         """
         stored = {
-            "estado": charge.state,
-            "gateway": charge.gateway,
-            "pagamentoId": charge.payment_id,
-            "autorizadoCentavos": charge.amount_cents,
-            "capturadoCentavos": charge.taken_cents,
-            "em": charge.first_attempt,
-            "ultimaTentativa": charge.last_attempt,
-            "chave": charge.key,
-            "recusa": charge.refusal,
-            "rejeicao": charge.rejection and _as_stored(charge.rejection),
+            Charge.STATE: charge.state,
+            Charge.GATEWAY: charge.gateway,
+            Charge.PAYMENT_ID: charge.payment_id,
+            Charge.AUTHORISED: charge.amount_cents,
+            Charge.CAPTURED: charge.taken_cents,
+            Charge.FIRST_ATTEMPT: charge.first_attempt,
+            Charge.LAST_ATTEMPT: charge.last_attempt,
+            Charge.KEY: charge.key,
+            Charge.DECLINE: charge.refusal,
+            Charge.REJECTION: charge.rejection and _as_stored(charge.rejection),
         }
-        when = _WANTED & CHARGE.absent & CARD_TOKEN.equals(card_token)
-        return self._table.write(order_id, CHARGE.set(stored), REFUNDS.set({}), self._touch(), when=when)
+        when = _WANTED & row.CHARGE.absent & row.CARD_TOKEN.equals(card_token)
+        return self._table.write(order_id, row.CHARGE.set(stored), row.REFUNDS.set({}), self._touch(), when=when)
 
     def repeat_charge(self, order_id: str) -> bool:
         """Record another attempt, before it is made. False if the order left RECEBIDO or the outcome is known."""
         # Up, so that we never stop waiting for a late charge a fraction of a second too early.
-        tried = (CHARGE / "ultimaTentativa").set(math.ceil(self._now()))
-        return self._table.write(order_id, tried, when=_WANTED & _STATE.equals(ChargeState.INICIADA))
+        tried = Charge.LAST_ATTEMPT.set(math.ceil(self._now()))
+        return self._table.write(order_id, tried, when=_WANTED & Charge.STATE.equals(ChargeState.INICIADA))
 
     def next_key(self, order_id: str, key: int) -> bool:
         """Count the idempotency keys on: the gateway saved an answer under this one. False if somebody did already."""
-        return self._table.write(order_id, _KEY.set(key + 1), when=_KEY.equals(key))
+        return self._table.write(order_id, Charge.KEY.set(key + 1), when=Charge.KEY.equals(key))
 
     def approve_charge(self, order_id: str, payment: Payment) -> bool:
         """Record that the money is held or taken. False if there is no payment, or it was cancelled.
@@ -188,25 +186,29 @@ class PaymentLedger:
             return self._mark_expired(order_id)
         return self._table.write(
             order_id,
-            _STATE.set(ChargeState.APROVADA),
-            _TAKEN.set(payment.taken_cents),
-            (CHARGE / "contestadoCentavos").set(payment.disputed_cents),
-            *([] if payment.capture_by is None else [(CHARGE / "capturarAte").set(payment.capture_by)]),
+            Charge.STATE.set(ChargeState.APROVADA),
+            Charge.CAPTURED.set(payment.taken_cents),
+            Charge.DISPUTED.set(payment.disputed_cents),
+            *([] if payment.capture_by is None else [Charge.CAPTURE_BY.set(payment.capture_by)]),
             self._touch(),
-            when=_STATE.among(ChargeState.INICIADA, ChargeState.RECUSADA, ChargeState.APROVADA)
+            when=Charge.STATE.among(ChargeState.INICIADA, ChargeState.RECUSADA, ChargeState.APROVADA)
             # A late answer about the hold must not undo what a capture wrote.
-            & _TAKEN.at_most(payment.taken_cents),
+            & Charge.CAPTURED.at_most(payment.taken_cents),
         )
 
     def refuse_charge(self, order_id: str, refusal: Refusal) -> bool:
         """Record that the card was refused, and why. False if there is no payment, or money was held."""
-        changes = _STATE.set(ChargeState.RECUSADA), (CHARGE / "recusa").set(refusal), self._touch()
-        return self._table.write(order_id, *changes, when=_STATE.among(ChargeState.INICIADA, ChargeState.RECUSADA))
+        changes = Charge.STATE.set(ChargeState.RECUSADA), Charge.DECLINE.set(refusal), self._touch()
+        return self._table.write(
+            order_id, *changes, when=Charge.STATE.among(ChargeState.INICIADA, ChargeState.RECUSADA)
+        )
 
     def record_rejection(self, order_id: str, payment: Payment) -> bool:
         """Record why a payment is about to be voided. False if nothing was rejected, or its outcome is known."""
         return payment.rejection is not None and self._table.write(
-            order_id, (CHARGE / "rejeicao").set(_as_stored(payment.rejection)), when=_STATE.equals(ChargeState.INICIADA)
+            order_id,
+            Charge.REJECTION.set(_as_stored(payment.rejection)),
+            when=Charge.STATE.equals(ChargeState.INICIADA),
         )
 
     def cancel_charge(self, order_id: str, *, unless_confirmed: bool = False) -> bool:
@@ -214,19 +216,21 @@ class PaymentLedger:
 
         Before a refusal, say ``unless_confirmed``: the stock is released next, and another run may be confirming.
         """
-        when = _STATE.among(ChargeState.INICIADA, ChargeState.APROVADA, ChargeState.CANCELADA) & _TAKEN.equals(0)
+        when = Charge.STATE.among(
+            ChargeState.INICIADA, ChargeState.APROVADA, ChargeState.CANCELADA
+        ) & Charge.CAPTURED.equals(0)
         if unless_confirmed:
-            when &= STATUS.none_of(Status.CONFIRMADO)
-        return self._table.write(order_id, _STATE.set(ChargeState.CANCELADA), self._touch(), when=when)
+            when &= row.STATUS.none_of(Status.CONFIRMADO)
+        return self._table.write(order_id, Charge.STATE.set(ChargeState.CANCELADA), self._touch(), when=when)
 
     def _mark_expired(self, order_id: str) -> bool:
         """Record that the authorisation expired, or somebody voided it at the gateway. False if money was taken."""
-        when = _STATE.equals(ChargeState.APROVADA) & _TAKEN.equals(0)
-        return self._table.write(order_id, (CHARGE / "vencida").set(True), when=when)
+        when = Charge.STATE.equals(ChargeState.APROVADA) & Charge.CAPTURED.equals(0)
+        return self._table.write(order_id, Charge.EXPIRED.set(True), when=when)
 
     def mark_in_doubt(self, order_id: str) -> bool:
         """Mark a charge that the gateway does not know, so that it is looked up again later. False if it is known."""
-        return self._table.write(order_id, (CHARGE / "duvidosa").set(True), when=_STATE.equals(ChargeState.INICIADA))
+        return self._table.write(order_id, Charge.IN_DOUBT.set(True), when=Charge.STATE.equals(ChargeState.INICIADA))
 
     # --- Refunds ---
 
@@ -235,64 +239,73 @@ class PaymentLedger:
 
         False if that number is taken, no money was taken, or the order is neither being undone nor cancelled.
         """
-        refund = {"estado": RefundState.INICIADO, "valorCentavos": amount_cents, "em": int(self._now())}
-        wanted = CANCELLING.exists | STATUS.none_of(Status.RECEBIDO, Status.CONFIRMADO)
-        when = (REFUNDS / number).absent & _STATE.equals(ChargeState.APROVADA) & wanted
-        return self._table.write(order_id, (REFUNDS / number).set(refund), self._touch(), when=when)
+        refund = self._refund(RefundState.INICIADO, amount_cents)
+        wanted = row.CANCELLING.exists | row.STATUS.none_of(Status.RECEBIDO, Status.CONFIRMADO)
+        when = (row.REFUNDS / number).absent & Charge.STATE.equals(ChargeState.APROVADA) & wanted
+        return self._table.write(order_id, (row.REFUNDS / number).set(refund), self._touch(), when=when)
 
     def record_refund(self, order_id: str, refund: Refund) -> bool:
         """Record what the gateway says of a refund. False if the order has no payment."""
-        fields = {"estado": refund.state, "valorCentavos": refund.amount_cents, "em": int(self._now())}
-        return self._table.write(order_id, (REFUNDS / refund.number).set(fields), self._touch(), when=CHARGE.exists)
+        fields = self._refund(refund.state, refund.amount_cents)
+        return self._table.write(
+            order_id, (row.REFUNDS / refund.number).set(fields), self._touch(), when=row.CHARGE.exists
+        )
+
+    def _refund(self, state: RefundState, amount_cents: int) -> Value:
+        return {row.Refund.STATE: state, row.Refund.AMOUNT: amount_cents, row.Refund.AT: int(self._now())}
 
     def _touch(self) -> Change:
-        return UPDATED_AT.set(iso(self._now()))
+        return row.UPDATED_AT.set(iso(self._now()))
 
 
 def method_from(item: Item) -> Method | None:
     """How the order is paid; None if it came with ``cartaoToken``, or is free."""
-    return member(item, "meio", Method) if "meio" in item else None
+    return member(item, row.METHOD, Method) if row.METHOD in item else None
 
 
 def charge_from(item: Item) -> LedgerCharge | None:
     """The payment in an order's row; None if none was tried."""
-    charge = submap(item, "cobranca")
-    if charge is None:
+    if row.CHARGE not in item:
         return None
     return LedgerCharge(
-        state=member(charge, "estado", ChargeState),
-        gateway=text(charge, "gateway"),
-        payment_id=text(charge, "pagamentoId"),
-        amount_cents=integer(charge, "autorizadoCentavos"),
-        taken_cents=integer(charge, "capturadoCentavos"),
-        first_attempt=integer(charge, "em"),
-        last_attempt=integer(charge, "ultimaTentativa"),
-        key=integer(charge, "chave"),
-        refusal=member(charge, "recusa", Refusal) if "recusa" in charge else None,
-        capture_by=optional_integer(charge, "capturarAte"),
-        disputed_cents=optional_integer(charge, "contestadoCentavos") or 0,
-        waived="dispensadaEm" in charge,
-        rejection=_rejection_from(charge),
-        expired="vencida" in charge,
-        abandoned="canceladaEm" in charge,
+        state=member(item, Charge.STATE, ChargeState),
+        gateway=text(item, Charge.GATEWAY),
+        payment_id=text(item, Charge.PAYMENT_ID),
+        amount_cents=integer(item, Charge.AUTHORISED),
+        taken_cents=integer(item, Charge.CAPTURED),
+        first_attempt=integer(item, Charge.FIRST_ATTEMPT),
+        last_attempt=integer(item, Charge.LAST_ATTEMPT),
+        key=integer(item, Charge.KEY),
+        refusal=member(item, Charge.DECLINE, Refusal) if has(item, Charge.DECLINE) else None,
+        capture_by=optional_integer(item, Charge.CAPTURE_BY),
+        disputed_cents=optional_integer(item, Charge.DISPUTED) or 0,
+        waived=has(item, Charge.WAIVED_AT),
+        rejection=_rejection_from(item),
+        expired=has(item, Charge.EXPIRED),
+        abandoned=has(item, Charge.CANCELLED_AT),
     )
 
 
-def _rejection_from(charge: Item) -> Rejection | None:
-    stored = submap(charge, "rejeicao")
-    if stored is None:
+def _rejection_from(item: Item) -> Rejection | None:
+    if not has(item, Charge.REJECTION):
         return None
-    code, parameter, request_id = (optional_text(stored, name) or "" for name in ("codigo", "parametro", "requisicao"))
-    return Rejection(code, parameter, request_id, optional_integer(stored, "limiteCentavos"))
+    texts = (row.Rejection.CODE, row.Rejection.PARAMETER, row.Rejection.REQUEST_ID)
+    code, parameter, request_id = (optional_text(item, name) or "" for name in texts)
+    return Rejection(code, parameter, request_id, optional_integer(item, row.Rejection.LIMIT))
 
 
 def _as_stored(rejection: Rejection) -> Value:
     return {
-        "codigo": rejection.code,
-        "parametro": rejection.parameter,
-        "requisicao": rejection.request_id,
-        "limiteCentavos": rejection.limit_cents,
+        row.Rejection.CODE: rejection.code,
+        row.Rejection.PARAMETER: rejection.parameter,
+        row.Rejection.REQUEST_ID: rejection.request_id,
+        row.Rejection.LIMIT: rejection.limit_cents,
     }
+
+
+def left_to_pay(amount_cents: int, taken_cents: int, *, waived: bool) -> int:
+    """What was neither captured nor waived."""
+    return 0 if waived else max(amount_cents - taken_cents, 0)
 
 
 def returned_cents(refunds: tuple[Refund, ...]) -> int:
@@ -303,14 +316,14 @@ def returned_cents(refunds: tuple[Refund, ...]) -> int:
 
 def refunds_from(item: Item) -> tuple[Refund, ...]:
     """The refunds in an order's row."""
-    entries = submap(item, "estornos") or {}
+    entries = submap(item, row.REFUNDS) or {}
     refunds = ((number, submap(entries, number) or {}) for number in entries)
     return tuple(
         Refund(
             number,
-            integer(refund, "valorCentavos"),
-            member(refund, "estado", RefundState),
-            recorded_at=optional_integer(refund, "em") or 0,
+            integer(refund, row.Refund.AMOUNT),
+            member(refund, row.Refund.STATE, RefundState),
+            recorded_at=optional_integer(refund, row.Refund.AT) or 0,
         )
         for number, refund in refunds
     )

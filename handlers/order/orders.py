@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final
 
 from handlers.common.clock import from_iso, iso
-from handlers.common.expressions import Change, Stored, encoded
+from handlers.common.expressions import Change, Stored
 from handlers.common.table import Table, integer, member, optional_integer, optional_text, submap, text
 from handlers.order import row
 from handlers.order.basket import as_attribute, lines_from
@@ -22,10 +22,10 @@ from handlers.order.first_release import require_migrated_ledger
 from handlers.order.ledger import ChargeState, LedgerCharge, charge_from, method_from, refunds_from
 from handlers.order.listing import customer_code, search_text
 from handlers.order.outbox import status_entry
-from handlers.order.paid import RELEASE_ATTRIBUTES, is_paid, release_of
+from handlers.order.paid import RELEASE_ATTRIBUTES, release_of
 from handlers.order.sale import Sale, sale_from
 from handlers.order.shipment import Shipment, shipment_from
-from handlers.order.state import OrderState, state_from
+from handlers.order.state import OrderState, attributes_for
 from handlers.order.status import Status, allowed_from
 
 if TYPE_CHECKING:
@@ -41,33 +41,27 @@ if TYPE_CHECKING:
 ORDER_ID: Final = re.compile(r"[A-Za-z0-9_-]{1,64}")
 """Safe in a command, a path and an execution's name."""
 
-POSTED_ATTRIBUTES: Final = ("itens", "freteCentavos", "descontoCentavos", "valorCentavos", "criadoEm", "falhas")
+POSTED_ATTRIBUTES: Final = (row.LINES, row.FREIGHT, row.DISCOUNT, row.AMOUNT, row.CREATED_AT, row.FAULTS)
 """What `order_from` needs."""
 
-ORDER_ATTRIBUTES: Final = (*POSTED_ATTRIBUTES, "status", "cliente", "meio", "desistiuEm", "expresso", "expressoEm")
+ORDER_ATTRIBUTES: Final = (
+    *POSTED_ATTRIBUTES,
+    row.STATUS,
+    row.OWNER,
+    row.METHOD,
+    row.GAVE_UP_AT,
+    row.MAY_GO_EXPRESS,
+    row.EXPRESS_AT,
+)
 """What `Orders.read` reads."""
 
-SUMMARY_ATTRIBUTES: Final = (
-    "status",
-    "criadoEm",
-    "atualizadoEm",
-    "motivo",
-    "detalhe",
-    "cobranca",
-    "estornos",
-    "valorCentavos",
-    "pendenteDesde",
-    "lista",
-    "entrega",
-    "cliente",
-    "meio",
-    "acao",
-    "desistiuEm",
-    *("itens", "esperaDesde", "causa", "cancelamentos", "cancelando", "devolucoes"),
+SUMMARY_ATTRIBUTES: Final = attributes_for(
+    *(OrderState.stage, OrderState.paid, OrderState.sale_cause, row.CANCELLING, row.SHIPMENT),
+    *(row.CREATED_AT, row.UPDATED_AT, row.REASON, row.DETAIL, row.OWNER, row.METHOD, row.ACTION),
 )
 """What `Orders.read_summary` reads."""
 
-LONGEST_WAIT_SECONDS: Final = 24 * 3600
+START_DEADLINE_SECONDS: Final = 24 * 3600
 """After a day the customer has bought elsewhere: the saga is not started any more, and the order goes to a person."""
 
 
@@ -85,7 +79,7 @@ class Order:
 
     def too_old_to_start(self, now: float) -> bool:
         """Whether its saga may not start any more."""
-        return now - from_iso(self.created_at) >= LONGEST_WAIT_SECONDS
+        return now - from_iso(self.created_at) >= START_DEADLINE_SECONDS
 
     def has_same_content(self, other: Order) -> bool:
         """Whether both order the same. The card token does not count: pages get a new one for each submission."""
@@ -122,7 +116,6 @@ class OrderSummary:
     refunds: tuple[Refund, ...] = ()
     owner: str | None = None  # compared with the caller, never shown
     refused_lines: Sequence[Mapping[str, object]] = ()  # the lines that could not be reserved, and why
-    free: bool = False  # it costs nothing
     shipment: Shipment | None = None
     method: Method | None = None
     action: Mapping[str, str] | None = field(default=None, repr=False)  # what the customer must do
@@ -135,8 +128,8 @@ class OrderSummary:
 
     @property
     def paid(self) -> bool:
-        """Confirmed, nothing left to pay, and its reservation settled. A refund does not undo it."""
-        return is_paid(self.status, self.charge, free=self.free, settled=self.state.settled)
+        """GET's ``pago``."""
+        return self.state.paid
 
 
 def canonical_input(order: Order) -> str:
@@ -161,14 +154,14 @@ def canonical_input(order: Order) -> str:
 
 def order_from(order_id: str, item: Item) -> Order:
     """The order in a row."""
-    faults = submap(item, "falhas") or {}
+    faults = submap(item, row.FAULTS) or {}
     return Order(
         order_id=order_id,
         lines=lines_from(item),
-        amount_cents=integer(item, "valorCentavos"),
-        created_at=text(item, "criadoEm"),
-        freight_cents=optional_integer(item, "freteCentavos") or 0,
-        discount_cents=optional_integer(item, "descontoCentavos") or 0,
+        amount_cents=integer(item, row.AMOUNT),
+        created_at=text(item, row.CREATED_AT),
+        freight_cents=optional_integer(item, row.FREIGHT) or 0,
+        discount_cents=optional_integer(item, row.DISCOUNT) or 0,
         faults={state: text(faults, state) for state in faults},
     )
 
@@ -177,7 +170,7 @@ class Orders:
     """The orders, without the payment ledger in their rows."""
 
     def __init__(self, client: DynamoDBClient, table: str, *, now: Clock) -> None:
-        self._table = Table(client, table, "pedidoId")
+        self._table = Table(client, table, row.ID)
         self._now = now
 
     def create(
@@ -215,7 +208,7 @@ class Orders:
             row.RETURN_URL: return_url or None,
             row.MAY_GO_EXPRESS: (express and method is None) or None,
         }
-        return self._table.insert({name: encoded(value) for name, value in item.items() if value is not None})
+        return self._table.insert(item)
 
     def replace_card_token(self, order_id: str, card_token: str, gateway_customer: str | None = None) -> bool:
         """Pay with another token. False, and nothing changes, if a charge was tried or the order left RECEBIDO."""
@@ -230,12 +223,12 @@ class Orders:
             return None
         return StoredOrder(
             order_from(order_id, item),
-            member(item, "status", Status),
-            optional_text(item, "cliente"),
+            member(item, row.STATUS, Status),
+            optional_text(item, row.OWNER),
             method_from(item),
-            gave_up="desistiuEm" in item,
-            may_go_express="expresso" in item,
-            went_express="expressoEm" in item,
+            gave_up=row.GAVE_UP_AT in item,
+            may_go_express=row.MAY_GO_EXPRESS in item,
+            went_express=row.EXPRESS_AT in item,
         )
 
     def read_summary(self, order_id: str) -> OrderSummary | None:
@@ -244,28 +237,27 @@ class Orders:
         if item is None:
             return None
         require_migrated_ledger(item)
-        action = submap(item, "acao") or {}
+        action = submap(item, row.ACTION) or {}
         return OrderSummary(
             order_id=order_id,
-            state=state_from(item),
-            created_at=text(item, "criadoEm"),
-            updated_at=text(item, "atualizadoEm"),
-            reason=optional_text(item, "motivo"),
+            state=OrderState(item),
+            created_at=text(item, row.CREATED_AT),
+            updated_at=text(item, row.UPDATED_AT),
+            reason=optional_text(item, row.REASON),
             charge=charge_from(item),
             refunds=refunds_from(item),
-            owner=optional_text(item, "cliente"),
-            refused_lines=refused_lines(optional_text(item, "detalhe")),
-            free=optional_integer(item, "valorCentavos") == 0,
+            owner=optional_text(item, row.OWNER),
+            refused_lines=refused_lines(optional_text(item, row.DETAIL)),
             method=method_from(item),
             action={name: text(action, name) for name in action} or None,
             shipment=shipment_from(item),
-            sale=sale_from(item) if item.keys() & {"cancelamentos", "devolucoes"} else None,
+            sale=sale_from(item) if row.CANCELLATIONS in item or row.RETURNS in item else None,
         )
 
     def read_status(self, order_id: str) -> Status | None:
         """The order's status; None if there is no such order."""
-        item = self._table.read(order_id, ("status",))
-        return member(item, "status", Status) if item is not None else None
+        item = self._table.read(order_id, (row.STATUS,))
+        return member(item, row.STATUS, Status) if item is not None else None
 
     def confirm(self, order_id: str) -> bool:
         """Write CONFIRMADO. False if the order is being undone, or is neither free nor its charge APROVADA.
@@ -273,7 +265,7 @@ class Orders:
         ``pendenteDesde`` stays until the reservation is settled, so that the reconciler still finds the order.
         """
         # Another run may have met a decline, or a customer who gave up, and be releasing the stock.
-        paid = (row.CHARGE / "estado").equals(ChargeState.APROVADA) & (row.CHARGE / "recusa").absent
+        paid = row.Charge.STATE.equals(ChargeState.APROVADA) & row.Charge.DECLINE.absent
         free = row.AMOUNT.equals(0) & row.GAVE_UP_AT.absent
         when = row.STATUS.among(*allowed_from(Status.CONFIRMADO)) & (paid | free)
         return self._table.write(order_id, *_become(Status.CONFIRMADO, iso(self._now())), when=when)
@@ -288,12 +280,13 @@ class Orders:
         return self._table.write(order_id, row.UPDATED_AT.set(now), *row.FORGET_SECRETS, when=row.STATUS.equals(target))
 
     def take_out_of_pending(self, order_id: str) -> bool:
-        """Take a settled order out of the pending ones and the cases. False if it is not CONFIRMADO.
+        """Take an order whose units are sold out of the pending ones and the cases. False if it is not CONFIRMADO.
 
         If that makes it paid, the same write announces it and releases it to the warehouse, once.
         """
         over, confirmed = (*row.LEAVE_LIST, row.PENDING_SINCE.remove()), row.STATUS.equals(Status.CONFIRMADO)
-        release = release_of(self._table.read(order_id, RELEASE_ATTRIBUTES) or {}, iso(self._now()))
+        item = self._table.read(order_id, RELEASE_ATTRIBUTES)
+        release = [] if item is None else release_of(OrderState(item), iso(self._now()))
         return (
             (bool(release) and self._table.write(order_id, *release, *over, when=confirmed & row.PAID_AT.absent))
             # An attempt that comes late must not erase the case of a cancellation.

@@ -10,7 +10,9 @@ import json
 from enum import StrEnum
 from typing import TYPE_CHECKING
 
-from handlers.common.table import s, submaps
+from handlers.common.expressions import encoded
+from handlers.common.table import submaps, text
+from handlers.order import row
 
 if TYPE_CHECKING:
     from mypy_boto3_dynamodb.type_defs import AttributeValueTypeDef
@@ -41,7 +43,7 @@ class EventType(StrEnum):
 
 def status_entry(status: Status, at: str, reason: str | None = None) -> AttributeValueTypeDef:
     """The order got this status. The write may be repeated: the publisher skips a status that did not change."""
-    return {"M": {"status": s(status), "em": s(at), **({"motivo": s(reason)} if reason else {})}}
+    return encoded({row.Event.STATUS: status, row.Event.AT: at, row.Event.REASON: reason or None})
 
 
 def entry(kind: EventType, status: Status, at: str, **fields: object) -> AttributeValueTypeDef:
@@ -49,10 +51,15 @@ def entry(kind: EventType, status: Status, at: str, **fields: object) -> Attribu
 
     Each entry becomes an event, so the write's condition must refuse a repeat.
     """
-    more = {"dados": s(json.dumps(fields, ensure_ascii=False, separators=(",", ":")))} if fields else {}
-    return {"M": {"tipo": s(kind), "status": s(status), "em": s(at), **more}}
+    data = json.dumps(fields, ensure_ascii=False, separators=(",", ":")) if fields else None
+    return encoded({row.Event.TYPE: kind, row.Event.STATUS: status, row.Event.AT: at, row.Event.DATA: data})
 
 
-def entries(row: Item) -> list[Item]:
+def entries(item: Item) -> list[Item]:
     """The outbox, oldest first. An order that ended before there were events has none."""
-    return submaps(row, "eventos") if "eventos" in row else []
+    return submaps(item, row.EVENTS)
+
+
+def statuses(item: Item) -> list[str]:
+    """The statuses that the outbox has an entry for, oldest first."""
+    return [text(one, row.Event.STATUS) for one in entries(item) if row.Event.TYPE not in one]

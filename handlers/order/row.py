@@ -1,6 +1,7 @@
-"""Every attribute of an order's row in ``cesta-pedidos``, and the changes that several features share.
+"""Every attribute of an order's row in ``cesta-pedidos``: what it means, and who writes it.
 
-A test holds this list to the policies and to the state machines, so an attribute that is not here cannot be written.
+No other module spells these names, so "find references" on one shows every write of our code. The state machines also
+write to the row. `state` says what the attributes mean together. A test holds this list to the roles in policies/.
 """
 
 from typing import Final
@@ -9,20 +10,20 @@ from handlers.common.expressions import Attribute
 
 # --- As posted. The API writes these once ---
 ID: Final = Attribute("pedidoId")
-LINES: Final = Attribute("itens")
+LINES: Final = Attribute("itens")  # list of `Line`
 AMOUNT: Final = Attribute("valorCentavos")  # the lines, plus freight, minus discount
 FREIGHT: Final = Attribute("freteCentavos")
 DISCOUNT: Final = Attribute("descontoCentavos")
 CREATED_AT: Final = Attribute("criadoEm")
 OWNER: Final = Attribute("cliente")  # hash of the caller
 CUSTOMER: Final = Attribute("comprador")  # the customer's code, for support
-SEARCH: Final = Attribute("busca")
+SEARCH: Final = Attribute("busca")  # the id and the SKUs in small letters
 METHOD: Final = Attribute("meio")  # only if it may wait for its customer
-FAULTS: Final = Attribute("falhas")
+FAULTS: Final = Attribute("falhas")  # faults to inject, by state name
 MIGRATED_AT: Final = Attribute("migradoEm")  # by `cesta migrate`; such an order has no events
 
-# --- Where it stands. Steps, machines and the reconciler write these ---
-STATUS: Final = Attribute("status")
+# --- Where it stands. The API writes the first values; then steps, machines and the reconciler ---
+STATUS: Final = Attribute("status")  # `status.TRANSITIONS` says which may follow which
 UPDATED_AT: Final = Attribute("atualizadoEm")
 PENDING_SINCE: Final = Attribute("pendenteDesde")  # until the order saga is over; index `pendentes`
 CHECK_AT: Final = Attribute("verificarEm")  # the reconciler's next look at an ended order; index `verificacoes`
@@ -30,28 +31,28 @@ LIST: Final = Attribute("lista")  # whom it waits for, or that a closed case lef
 REASON: Final = Attribute("motivo")  # class of the error that stopped it
 DETAIL: Final = Attribute("detalhe")  # that error, as JSON
 RESENT: Final = Attribute("reenvio")  # how often the reconciler queued it again
-MAY_GO_EXPRESS: Final = Attribute("expresso")  # until its first start
-EXPRESS_AT: Final = Attribute("expressoEm")
+MAY_GO_EXPRESS: Final = Attribute("expresso")  # by the API; the starter removes it at the first start
+EXPRESS_AT: Final = Attribute("expressoEm")  # by the starter: when it entered the Express lane
 
-# --- Its money. The payment steps and the reconciler write these ---
-CARD_TOKEN: Final = Attribute("cartaoToken")
+# --- Its money. The API writes the card; the payment steps and the reconciler write the ledger ---
+CARD_TOKEN: Final = Attribute("cartaoToken")  # only the charge step reads it
 GATEWAY_CUSTOMER: Final = Attribute("clienteGateway")  # whose saved card it is
 CHARGE: Final = Attribute("cobranca")  # absent: no card was tried
-REFUNDS: Final = Attribute("estornos")
-PAID_AT: Final = Attribute("pagoEm")  # written once, with the event PedidoPago
+REFUNDS: Final = Attribute("estornos")  # map of `Refund`, by number
+PAID_AT: Final = Attribute("pagoEm")  # once, with the event PedidoPago: see `paid.release_of`
 
-# --- Waiting for the customer ---
-RETURN_URL: Final = Attribute("urlRetorno")
+# --- Waiting for the customer. The charge step writes these ---
+RETURN_URL: Final = Attribute("urlRetorno")  # by the API: where the bank sends the customer back to
 ACTION: Final = Attribute("acao")  # the Pix code or the bank's page
-PAY_BY: Final = Attribute("pagarAte")
+PAY_BY: Final = Attribute("pagarAte")  # the deadline; it stays when the wait is over
 LOOKS: Final = Attribute("espera")  # our look-ups, and the customer's hints
-WAIT_TOKEN: Final = Attribute("tokenDaEspera")
-GAVE_UP_AT: Final = Attribute("desistiuEm")  # by the API
+WAIT_TOKEN: Final = Attribute("tokenDaEspera")  # by the machine: the task token that wakes it
+GAVE_UP_AT: Final = Attribute("desistiuEm")  # by the API: the customer gave up
 
 # --- Waiting for a person. Machines and the reconciler ask; machines and the decider record the answer ---
 CASE: Final = Attribute("caso")  # stays after the case has ended
-ASKED_AT: Final = Attribute("esperaDesde")  # only while a person is asked
-CAUSE: Final = Attribute("causa")
+ASKED_AT: Final = Attribute("esperaDesde")  # only while a person is asked; written together with `lista`
+CAUSE: Final = Attribute("causa")  # an error's class, or the reconciler's reason; it stays too
 CASE_TOKEN: Final = Attribute("tokenDoCaso")  # only if an execution waits
 DECIDED_AT: Final = Attribute("decididoEm")
 DECIDED_BY: Final = Attribute("responsavel")
@@ -59,19 +60,133 @@ DECIDED_WHY: Final = Attribute("justificativa")
 DECISION: Final = Attribute("resolucao")  # the whole answer, as JSON
 SETTLEMENT: Final = Attribute("acerto")  # how a person settled what was left open
 
-# --- After the sale ---
-SHIPMENT: Final = Attribute("entrega")
-CANCELLATIONS: Final = Attribute("cancelamentos")
+# --- After the sale. The API and the decider accept cancellations; the cancellation saga ends them ---
+SHIPMENT: Final = Attribute("entrega")  # written with `pagoEm`, if the stack has a warehouse
+CANCELLATIONS: Final = Attribute("cancelamentos")  # list of `Cancellation`
 CANCELLING: Final = Attribute("cancelando")  # number of the one that runs
 STOCK_BY_HAND: Final = Attribute("estoqueManual")  # number of the one whose stock a person dealt with
 REFUND_BY_HAND: Final = Attribute("estornoManual")  # the same for its refund
-RETURNS: Final = Attribute("devolucoes")
+RETURNS: Final = Attribute(
+    "devolucoes"
+)  # by the API: requests to return goods, with the first four members of `Cancellation`
 
-# --- The outbox ---
-EVENTS: Final = Attribute("eventos")
+# --- The outbox. Every write that is an event appends to it ---
+EVENTS: Final = Attribute("eventos")  # list of `Event`
 PUBLISHED: Final = Attribute("publicados")  # the publisher's cursor
 
-FORGET_SECRETS: Final = (CARD_TOKEN.remove(), RETURN_URL.remove(), ACTION.remove(), WAIT_TOKEN.remove())
+SECRETS: Final = (CARD_TOKEN, RETURN_URL, ACTION, WAIT_TOKEN)
+FORGET_SECRETS: Final = tuple(secret.remove() for secret in SECRETS)
 """Part of every write that leaves RECEBIDO."""
 LEAVE_LIST: Final = (LIST.remove(), ASKED_AT.remove(), CASE_TOKEN.remove())
 """The order waits for nobody any more."""
+
+
+class Line:
+    """An entry of ``itens``."""
+
+    SKU: Final = Attribute("sku")
+    QUANTITY: Final = Attribute("quantidade")
+    PRICE: Final = Attribute("precoCentavos")  # of one unit, as the customer saw it
+
+
+class Charge:
+    """``cobranca``. `ledger.PaymentLedger` writes it, unless a line says otherwise. Times are epoch seconds."""
+
+    STATE: Final = CHARGE / "estado"
+    GATEWAY: Final = CHARGE / "gateway"
+    PAYMENT_ID: Final = CHARGE / "pagamentoId"
+    AUTHORISED: Final = CHARGE / "autorizadoCentavos"
+    CAPTURED: Final = CHARGE / "capturadoCentavos"
+    DISPUTED: Final = CHARGE / "contestadoCentavos"
+    FIRST_ATTEMPT: Final = CHARGE / "em"
+    LAST_ATTEMPT: Final = CHARGE / "ultimaTentativa"
+    KEY: Final = CHARGE / "chave"  # numbers the gateway's idempotency keys
+    CAPTURE_BY: Final = CHARGE / "capturarAte"  # when the authorisation expires
+    EXPIRED: Final = CHARGE / "vencida"
+    IN_DOUBT: Final = CHARGE / "duvidosa"  # the gateway did not know of it when the order was undone
+    DECLINE: Final = CHARGE / "recusa"  # why the bank declined
+    REJECTION: Final = CHARGE / "rejeicao"  # why the gateway rejected our request
+    WAIVED_AT: Final = CHARGE / "dispensadaEm"  # by a person's decision or a cancellation: nothing more is captured
+    CANCELLED_AT: Final = CHARGE / "canceladaEm"  # by a cancellation: it was waived without any other payment
+    FIRST_RELEASE_AMOUNT: Final = CHARGE / "valorCentavos"  # only the first release wrote it
+
+
+class Rejection:
+    """``cobranca.rejeicao``, in the gateway's words."""
+
+    CODE: Final = Charge.REJECTION / "codigo"
+    PARAMETER: Final = Charge.REJECTION / "parametro"
+    REQUEST_ID: Final = Charge.REJECTION / "requisicao"
+    LIMIT: Final = Charge.REJECTION / "limiteCentavos"
+
+
+class Refund:
+    """An entry of ``estornos``."""
+
+    STATE: Final = Attribute("estado")
+    AMOUNT: Final = Attribute("valorCentavos")
+    AT: Final = Attribute("em")  # epoch second at which it was recorded
+
+
+class Looks:
+    """``espera``."""
+
+    SINCE: Final = LOOKS / "desde"
+    LAST: Final = LOOKS / "consulta"
+    HINT: Final = LOOKS / "dica"  # also by the decider: when a hint came that no look-up has followed yet
+    HINTS: Final = LOOKS / "dicas"  # how many were followed
+
+
+class Resent:
+    """``reenvio``. The reconciler writes it."""
+
+    TIMES: Final = RESENT / "vezes"
+    AT: Final = RESENT / "em"  # epoch seconds
+
+
+class Case:
+    """``caso``. The machines write the first three members, and the reconciler all but the third."""
+
+    ORIGIN: Final = CASE / "origem"  # which of them opened it
+    OPENED_AT: Final = CASE / "abertoEm"
+    LEFT_OPEN: Final = CASE / "pendencias"  # what the person who closed it left open on purpose, as JSON
+    REASON: Final = CASE / "motivo"
+    KEY: Final = CASE / "chave"  # the execution that it is about
+    CLAIMED_AT: Final = CASE / "reivindicadoEm"  # epoch second at which a run undertook to send its message
+    NOTIFIED_AT: Final = CASE / "avisadoEm"  # epoch second at which that was sent
+
+
+class Shipment:
+    """``entrega``. The warehouse's reports move it on, and a cancellation of all lines ends it."""
+
+    STATE: Final = SHIPMENT / "estado"
+    TRACKING_CODE: Final = SHIPMENT / "rastreio"
+    DELIVERED_AT: Final = SHIPMENT / "entregueEm"
+    KEPT_AT: Final = SHIPMENT / "mantidaEm"  # by the decider: a person said to ship despite a reversed payment
+
+
+class Cancellation:
+    """An entry of ``cancelamentos``. Its last two members are written when it ends."""
+
+    LINES: Final = Attribute("itens")
+    AT: Final = Attribute("em")
+    KEY: Final = Attribute("chave")  # hash of the idempotency key
+    REQUEST: Final = Attribute("conteudo")  # hash of the request
+    NUMBER: Final = Attribute("numero")
+    AMOUNT: Final = Attribute("valorCentavos")
+    RESTOCK: Final = Attribute("reporEstoque")
+    ORIGIN: Final = Attribute("origem")
+    BY: Final = Attribute("responsavel")  # only if support cancelled
+    WHY: Final = Attribute("justificativa")
+    CONCLUDED_AT: Final = Attribute("concluidoEm")
+    BY_HAND: Final = Attribute("manualCentavos")  # what a person paid back outside the gateway
+
+
+class Event:
+    """An entry of ``eventos``."""
+
+    TYPE: Final = Attribute("tipo")  # absent: the order got this status
+    STATUS: Final = Attribute("status")
+    AT: Final = Attribute("em")
+    REASON: Final = Attribute("motivo")
+    DATA: Final = Attribute("dados")  # further fields of the event, as JSON

@@ -5,37 +5,17 @@ from __future__ import annotations
 from collections import Counter
 from dataclasses import dataclass, replace
 from enum import StrEnum
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING
 
-from handlers.common.table import (
-    Item,
-    integer,
-    member,
-    n,
-    optional_integer,
-    optional_text,
-    s,
-    submap,
-    submaps,
-    text,
-)
+from handlers.common.expressions import Stored, item_of
+from handlers.common.table import Item, integer, member, optional_integer, optional_text, submaps, text
+from handlers.order import row
 from handlers.order.basket import Lines, OrderLine, as_attribute, lines_from
-from handlers.order.cases import CaseList, SaleCause
 from handlers.order.ledger import LedgerCharge, charge_from, refunds_from, returned_cents
 from handlers.order.shipment import Shipment, ShipmentState, shipment_from
-from handlers.order.status import Status
 
 if TYPE_CHECKING:
     from handlers.order.gateway import Refund
-
-SALE_ATTRIBUTES: Final = (
-    *("status", "itens", "valorCentavos", "descontoCentavos", "falhas", "cobranca", "estornos", "pagoEm", "entrega"),
-    *("pendenteDesde", "lista", "esperaDesde", "causa"),
-    *("cancelamentos", "cancelando", "estoqueManual", "estornoManual", "devolucoes"),
-)
-"""What `sale_from` needs."""
-
-_CAUSES: Final[dict[str | None, SaleCause]] = {cause.value: cause for cause in SaleCause}
 
 
 class Origin(StrEnum):
@@ -71,17 +51,11 @@ class Cancellation:
 
     def as_item(self) -> Item:
         """As the row has it at its acceptance."""
-        return {
-            "numero": n(self.number),
-            "itens": as_attribute(self.lines),
-            "valorCentavos": n(self.amount_cents),
-            "reporEstoque": {"BOOL": self.restock},
-            "origem": s(self.origin),
-            "em": s(self.accepted_at),
-            "chave": s(self.key),
-            "conteudo": s(self.asked),
-            **({"responsavel": s(self.by), "justificativa": s(self.why)} if self.by else {}),
-        }
+        stored = row.Cancellation
+        request = {stored.LINES: Stored(as_attribute(self.lines)), stored.KEY: self.key, stored.REQUEST: self.asked}
+        effect = {stored.NUMBER: self.number, stored.AMOUNT: self.amount_cents, stored.RESTOCK: self.restock}
+        support = {stored.BY: self.by, stored.WHY: self.why} if self.by else {}
+        return item_of({**request, **effect, **support, stored.ORIGIN: self.origin, stored.AT: self.accepted_at})
 
 
 @dataclass(frozen=True)
@@ -99,17 +73,14 @@ class ReturnRequest:
 
     def as_item(self) -> Item:
         """As the row has it."""
-        return {
-            "itens": as_attribute(self.lines),
-            "em": s(self.requested_at),
-            "chave": s(self.key),
-            "conteudo": s(self.asked),
-        }
+        stored = row.Cancellation
+        request = {stored.LINES: Stored(as_attribute(self.lines)), stored.KEY: self.key, stored.REQUEST: self.asked}
+        return item_of({**request, stored.AT: self.requested_at})
 
 
 @dataclass(frozen=True)
 class Sale:
-    """One order at one moment."""
+    """The lines and the money of one order at one moment. `OrderState` says where it stands."""
 
     item: Item  # as read, for the conditions of writes
     order_id: str
@@ -117,14 +88,13 @@ class Sale:
     amount_cents: int
     charge: LedgerCharge | None
     refunds: tuple[Refund, ...]
-    shipment: Shipment | None
     cancellations: tuple[Cancellation, ...]
     returns: tuple[ReturnRequest, ...]
 
     @property
-    def status(self) -> Status:
-        """A cancellation leaves it CONFIRMADO."""
-        return member(self.item, "status", Status)
+    def shipment(self) -> Shipment | None:
+        """None unless it was released to a warehouse."""
+        return shipment_from(self.item)
 
     @property
     def shipment_state(self) -> ShipmentState | None:
@@ -132,35 +102,14 @@ class Sale:
         return None if self.shipment is None else self.shipment.state
 
     @property
-    def asked_at(self) -> str:
-        """When its case last called a person; "" if it is no case."""
-        return optional_text(self.item, "esperaDesde") or ""
-
-    @property
-    def cause(self) -> SaleCause | None:
-        """Of its case, unless that is the order saga's."""
-        return _CAUSES.get(optional_text(self.item, "causa")) if self.asked_at else None
-
-    @property
-    def settled(self) -> bool:
-        """Whether the order saga is over, with its cases. No cancellation starts before."""
-        waits = self.asked_at and self.cause is None
-        return not ("pendenteDesde" in self.item or waits or optional_text(self.item, "lista") == CaseList.LEFT_OPEN)
-
-    @property
     def running(self) -> Cancellation | None:
         """The cancellation that is not finished. There is one at a time."""
-        return self.cancellations[-1] if "cancelando" in self.item else None
+        return self.cancellations[-1] if row.CANCELLING in self.item else None
 
     @property
     def awaits_return(self) -> bool:
         """Whether the owner asked to return goods, and nothing was cancelled since."""
         return bool(self.returns) and all(one.accepted_at < self.returns[-1].requested_at for one in self.cancellations)
-
-    @property
-    def version(self) -> str:
-        """Changes whenever a cancellation would do something else than a person was shown."""
-        return f"{len(self.cancellations)}/{self.shipment_state or ''}/{self.asked_at}"
 
     @property
     def remaining(self) -> tuple[OrderLine, ...]:
@@ -200,31 +149,14 @@ class Sale:
             return 0
         return max(self.charge.kept_cents(self.refunds) - self.keep_cents, 0)
 
-    @property
-    def reversed(self) -> bool:
-        """Whether packing must not begin: the payment is disputed or refunded in full, and nobody said to ship."""
-        charge = self.charge
-        if charge is None or self.shipment_state is not ShipmentState.RELEASED:
-            return False
-        refunded = 0 < charge.taken_cents <= self.repaid_cents and self.keep_cents > self.by_hand_cents
-        return (refunded or charge.disputed_cents > 0) and "mantidaEm" not in (submap(self.item, "entrega") or {})
-
     def amount_for(self, lines: Lines) -> int:
         """What cancelling these of the remaining lines is worth. Rounding the running total never loses a centavo."""
         if tuple(lines) == self.remaining:
             return self.price_cents
         goods = sum(line.total_cents for line in self.lines)
         left = sum(line.total_cents for line in self.remaining) - sum(line.total_cents for line in lines)
-        discounted = max(goods - (optional_integer(self.item, "descontoCentavos") or 0), 0)
+        discounted = max(goods - (optional_integer(self.item, row.DISCOUNT) or 0), 0)
         return (goods - left) * discounted // (goods or 1) - (self.amount_cents - self.price_cents)
-
-    def state_of(self, cancellation: Cancellation) -> str:
-        """Its ``estado``. The last one answers for any refund that failed later."""
-        if cancellation.number < len(self.cancellations):
-            return "CONCLUIDO"
-        if self.cause not in {None, SaleCause.REVERSED}:
-            return "EM_ANALISE"
-        return "EM_ANDAMENTO" if self.running else "CONCLUIDO"
 
     def by_hand(self, attribute: str) -> bool:
         """Whether a person closed this step's case of the last cancellation: ``estoqueManual`` or ``estornoManual``."""
@@ -235,36 +167,41 @@ def sale_from(item: Item) -> Sale:
     """The sale in an order's row."""
     return Sale(
         item=item,
-        order_id=text(item, "pedidoId"),
+        order_id=text(item, row.ID),
         lines=lines_from(item),
-        amount_cents=integer(item, "valorCentavos"),
+        amount_cents=integer(item, row.AMOUNT),
         charge=charge_from(item),
         refunds=refunds_from(item),
-        shipment=shipment_from(item),
-        cancellations=tuple(map(_cancellation, _entries(item, "cancelamentos"))),
-        returns=tuple(
-            ReturnRequest(lines_from(one), text(one, "em"), text(one, "chave"), text(one, "conteudo"))
-            for one in _entries(item, "devolucoes")
-        ),
+        cancellations=cancellations_from(item),
+        returns=returns_from(item),
     )
 
 
-def _entries(item: Item, name: str) -> list[Item]:
-    return submaps(item, name) if name in item else []
+def cancellations_from(item: Item) -> tuple[Cancellation, ...]:
+    """Those in an order's row, oldest first."""
+    return tuple(map(_cancellation, submaps(item, row.CANCELLATIONS)))
+
+
+def returns_from(item: Item) -> tuple[ReturnRequest, ...]:
+    """Those in an order's row, oldest first."""
+    texts = row.Cancellation.AT, row.Cancellation.KEY, row.Cancellation.REQUEST
+    return tuple(
+        ReturnRequest(lines_from(one), *(text(one, name) for name in texts)) for one in submaps(item, row.RETURNS)
+    )
 
 
 def _cancellation(item: Item) -> Cancellation:
     return Cancellation(
-        number=integer(item, "numero"),
+        number=integer(item, row.Cancellation.NUMBER),
         lines=lines_from(item),
-        amount_cents=integer(item, "valorCentavos"),
-        restock=item["reporEstoque"].get("BOOL", False),
-        origin=member(item, "origem", Origin),
-        accepted_at=text(item, "em"),
-        key=text(item, "chave"),
-        asked=text(item, "conteudo"),
-        by=optional_text(item, "responsavel") or "",
-        why=optional_text(item, "justificativa") or "",
-        concluded_at=optional_text(item, "concluidoEm") or "",
-        by_hand_cents=optional_integer(item, "manualCentavos") or 0,
+        amount_cents=integer(item, row.Cancellation.AMOUNT),
+        restock=item[row.Cancellation.RESTOCK].get("BOOL", False),
+        origin=member(item, row.Cancellation.ORIGIN, Origin),
+        accepted_at=text(item, row.Cancellation.AT),
+        key=text(item, row.Cancellation.KEY),
+        asked=text(item, row.Cancellation.REQUEST),
+        by=optional_text(item, row.Cancellation.BY) or "",
+        why=optional_text(item, row.Cancellation.WHY) or "",
+        concluded_at=optional_text(item, row.Cancellation.CONCLUDED_AT) or "",
+        by_hand_cents=optional_integer(item, row.Cancellation.BY_HAND) or 0,
     )

@@ -6,7 +6,8 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import TYPE_CHECKING
 
-from handlers.common.table import member, optional_text, submap
+from handlers.common.table import member, optional_text
+from handlers.order import row
 
 if TYPE_CHECKING:
     from handlers.common.table import Item
@@ -31,15 +32,16 @@ class Shipment:
     delivered_at: str | None = None
 
     def as_json(self) -> dict[str, str]:
-        """As the row and the API have it."""
+        """As the API has it."""
         fields = {"estado": self.state.value, "rastreio": self.tracking_code, "entregueEm": self.delivered_at}
         return {name: value for name, value in fields.items() if value is not None}
 
 
-def shipment_from(row: Item) -> Shipment | None:
+def shipment_from(item: Item) -> Shipment | None:
     """None if the order was not released: it is unpaid, or the stack had no warehouse then."""
-    stored = submap(row, "entrega")
-    if stored is None:
+    if row.SHIPMENT not in item:
         return None
-    state = member(stored, "estado", ShipmentState)
-    return Shipment(state, optional_text(stored, "rastreio"), optional_text(stored, "entregueEm"))
+    state = member(item, row.Shipment.STATE, ShipmentState)
+    return Shipment(
+        state, optional_text(item, row.Shipment.TRACKING_CODE), optional_text(item, row.Shipment.DELIVERED_AT)
+    )

@@ -1,58 +1,240 @@
-"""Where an order stands, by its row alone. GET, the commands and the panel all ask here."""
+"""Where an order stands, by its row alone. Every reader asks here: the API, the functions, the commands and the panel.
+
+`OrderState.may_ship` says when an order may leave the shop, and who can change that.
+"""
 
 from __future__ import annotations
 
-from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any, Generic, Self, TypeVar, overload
 
-from handlers.common.table import member, optional_text, submap
+from handlers.common.clock import from_iso
+from handlers.common.table import has, integer, member, optional_integer, optional_text, text
 from handlers.order import row
-from handlers.order.cases import CaseList
+from handlers.order.basket import is_test_order, lines_from
+from handlers.order.cases import CaseList, SaleCause
+from handlers.order.ledger import left_to_pay
 from handlers.order.sale import sale_from
+from handlers.order.shipment import ShipmentState, shipment_from
 from handlers.order.status import CustomerStage, Status, customer_stage
 from handlers.order.waiting import Wait, waits_for
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
+
     from handlers.common.table import Item
+    from handlers.order.sale import Cancellation, Sale
+
+T = TypeVar("T")
+
+
+class Answer(Generic[T]):
+    """A property of `OrderState` that names the attributes which it needs."""
+
+    def __init__(self, compute: Callable[[OrderState], T], attributes: tuple[str, ...]) -> None:
+        self._compute, self.attributes, self.__doc__ = compute, attributes, compute.__doc__
+
+    @overload
+    def __get__(self, state: None, owner: type) -> Self: ...
+    @overload
+    def __get__(self, state: OrderState, owner: type) -> T: ...
+    def __get__(self, state: OrderState | None, owner: type) -> Self | T:
+        if state is None:
+            return self
+        # A projection that is too short fails for every order, not only for the rare one that needs the rest.
+        for name in self.attributes:
+            state.item.get(name)
+        return self._compute(state)
+
+
+def attributes_for(*needed: Answer[Any] | str) -> tuple[str, ...]:
+    """The projection for these answers and attributes: ``attributes_for(OrderState.paid, row.CREATED_AT)``."""
+    names = (name for one in needed for name in (one.attributes if isinstance(one, Answer) else (one,)))
+    return tuple(dict.fromkeys(names))
+
+
+def _needs(*needed: Answer[Any] | str) -> Callable[[Callable[[OrderState], T]], Answer[T]]:
+    return lambda compute: Answer(compute, attributes_for(*needed))
 
 
 @dataclass(frozen=True)
 class OrderState:
-    """It reads nothing, so a test needs no table."""
+    """One order at one moment. It does no I/O, and computes an answer when it is asked."""
 
-    status: Status
-    charge_state: str | None = None
-    mark: str | None = None
-    pending: bool = False
-    gave_up: bool = False
-    cancelled: bool = False  # every line of it
+    item: Item = field(repr=False)  # what was read of the row
 
-    @property
+    @_needs(row.ID)
+    def order_id(self) -> str:
+        """The order's id."""
+        return text(self.item, row.ID)
+
+    @_needs(row.STATUS)
+    def status(self) -> Status:
+        """As stored. CONFIRMADO is not enough to ship: it covers unpaid, disputed and cancelled orders."""
+        return member(self.item, row.STATUS, Status)
+
+    @_needs(row.ID, row.LINES, row.AMOUNT, row.CHARGE, row.REFUNDS, row.CANCELLATIONS, row.RETURNS)
+    def sale(self) -> Sale:
+        """What is left of it after its cancellations, and what the shop owes."""
+        return sale_from(self.item)
+
+    # --- What it waits for ---
+
+    @_needs(row.LIST)
     def waits_for(self) -> Wait | None:
-        """None if for nothing."""
-        return waits_for(self.mark)
+        """The gateway, its customer or a person; None if for nothing."""
+        return waits_for(optional_text(self.item, row.LIST))
 
-    @property
-    def settled(self) -> bool:
-        """Whether the order saga is over, and nobody left anything open."""
-        return not self.pending and self.mark != CaseList.LEFT_OPEN
+    @_needs(row.GAVE_UP_AT)
+    def gave_up(self) -> bool:
+        """Whether its customer said that they will not pay."""
+        return row.GAVE_UP_AT in self.item
 
-    @property
+    @_needs(status, waits_for, gave_up)
+    def awaits_payment(self) -> bool:
+        """Whether it is the customer's turn to pay a Pix or to pass the bank's challenge."""
+        return self.status is Status.RECEBIDO and self.waits_for is Wait.CUSTOMER and not self.gave_up
+
+    @_needs(status, awaits_payment, sale)
     def stage(self) -> CustomerStage:
         """What the customer is told (``etapa``)."""
-        if self.cancelled:
+        if row.CANCELLATIONS in self.item and not self.sale.remaining:
             return CustomerStage.CANCELLED
-        awaited = self.waits_for is Wait.CUSTOMER and not self.gave_up
-        return customer_stage(self.status, self.charge_state, awaits_customer=awaited)
+        charge = optional_text(self.item, row.Charge.STATE)
+        return customer_stage(self.status, charge, awaits_customer=self.awaits_payment)
 
+    # --- Cases ---
 
-def state_from(item: Item) -> OrderState:
-    """The state in an order's row."""
-    return OrderState(
-        member(item, row.STATUS, Status),
-        optional_text(submap(item, row.CHARGE) or {}, "estado"),
-        optional_text(item, row.LIST),
-        pending=row.PENDING_SINCE in item,
-        gave_up=row.GAVE_UP_AT in item,
-        cancelled=row.CANCELLATIONS in item and not sale_from(item).remaining,
-    )
+    @_needs(row.ASKED_AT)
+    def asked_at(self) -> str:
+        """When its case last called a person; "" if it is no case."""
+        return optional_text(self.item, row.ASKED_AT) or ""
+
+    @_needs(asked_at)
+    def is_case(self) -> bool:
+        """Whether it is on the list of cases. It stays there for a moment after a person has decided."""
+        return bool(self.asked_at)
+
+    @_needs(asked_at, row.DECIDED_AT)
+    def undecided(self) -> bool:
+        """Whether it is a case whose last call nobody has answered."""
+        return self.asked_at > (optional_text(self.item, row.DECIDED_AT) or "")
+
+    @_needs(is_case, row.CAUSE)
+    def sale_cause(self) -> SaleCause | None:
+        """Why it is a case, if that arose after the order saga."""
+        cause = optional_text(self.item, row.CAUSE) if self.is_case else None
+        return next((known for known in SaleCause if known == cause), None)
+
+    @_needs(row.LIST)
+    def left_open(self) -> bool:
+        """Whether a person closed its case with money or stock still open, and nobody has settled that."""
+        return optional_text(self.item, row.LIST) == CaseList.LEFT_OPEN
+
+    # --- How far its sagas are ---
+
+    @_needs(row.PENDING_SINCE)
+    def pending(self) -> bool:
+        """Whether the order saga has yet to make its last write."""
+        return row.PENDING_SINCE in self.item
+
+    @_needs(pending, is_case, status, waits_for, row.CASE, row.UPDATED_AT)
+    def case_since(self) -> float | None:
+        """The epoch second from which a pending order counts towards the oldest case's age; None if it does not.
+
+        An order that could not be undone keeps counting during a retry, unless that waits for the gateway.
+        """
+        retried = self.status is Status.REQUER_INTERVENCAO_HUMANA and self.waits_for is not Wait.GATEWAY
+        asked = self.status is Status.CONFIRMADO and self.is_case  # a slow capture is no case
+        if not self.pending or not (asked or retried):
+            return None
+        return from_iso(optional_text(self.item, row.Case.OPENED_AT) or text(self.item, row.UPDATED_AT))
+
+    @_needs(pending, is_case, sale_cause, left_open)
+    def saga_ended(self) -> bool:
+        """Whether the order saga is over, with its cases. No cancellation starts before."""
+        return not (self.pending or self.left_open or (self.is_case and self.sale_cause is None))
+
+    @_needs(pending, is_case, row.CANCELLING)
+    def at_rest(self) -> bool:
+        """Whether no saga works on it and nobody is asked about it."""
+        return not (self.pending or self.is_case or row.CANCELLING in self.item)
+
+    @_needs(row.EXPRESS_AT)
+    def express_at(self) -> str | None:
+        """When it entered the Express lane; None if it started on the Standard machine, or not at all."""
+        return optional_text(self.item, row.EXPRESS_AT)
+
+    @_needs(express_at, pending, is_case, row.CASE)
+    def in_express_lane(self) -> bool:
+        """Whether it is the lane's to finish, unless a Standard execution has taken it over. No row shows that."""
+        return self.express_at is not None and self.pending and not self.is_case and row.CASE not in self.item
+
+    def progress_of(self, cancellation: Cancellation) -> str:
+        """Its ``estado``. The last one answers for any refund that failed later."""
+        if cancellation.number < len(self.sale.cancellations):
+            return "CONCLUIDO"
+        if self.sale_cause not in {None, SaleCause.REVERSED}:
+            return "EM_ANALISE"
+        return "EM_ANDAMENTO" if self.sale.running else "CONCLUIDO"
+
+    @_needs(sale, asked_at, row.SHIPMENT)
+    def version(self) -> str:
+        """Changes whenever a cancellation would do something else than a person was shown."""
+        return f"{len(self.sale.cancellations)}/{self.sale.shipment_state or ''}/{self.asked_at}"
+
+    @_needs(row.MIGRATED_AT, row.LINES)
+    def announced(self) -> bool:
+        """Whether it has events: neither the first release's orders do, nor those of `cesta doctor`."""
+        return row.MIGRATED_AT not in self.item and not is_test_order(lines_from(self.item))
+
+    # --- Payment and shipping ---
+
+    @_needs(status, row.CHARGE)
+    def unpaid_cents(self) -> int:
+        """What a confirmed order has yet to pay: it was neither captured, nor waived by a person."""
+        if self.status is not Status.CONFIRMADO or row.CHARGE not in self.item:
+            return 0
+        # Not the whole payment: support must be able to look at an order whose ledger is damaged elsewhere.
+        amount, taken = integer(self.item, row.Charge.AUTHORISED), integer(self.item, row.Charge.CAPTURED)
+        return left_to_pay(amount, taken, waived=has(self.item, row.Charge.WAIVED_AT))
+
+    @_needs(status, unpaid_cents, row.AMOUNT)
+    def paid_in_full(self) -> bool:
+        """Whether it is confirmed, and free, captured or paid in another way. Being cancelled unpaid is none."""
+        if self.status is not Status.CONFIRMADO:
+            return False
+        if row.CHARGE not in self.item:
+            return optional_integer(self.item, row.AMOUNT) == 0
+        return not self.unpaid_cents and not has(self.item, row.Charge.CANCELLED_AT)
+
+    @_needs(paid_in_full, pending, left_open)
+    def paid(self) -> bool:
+        """GET's ``pago``: paid in full, and its reserved units are sold. A refund or a dispute does not undo it."""
+        return self.paid_in_full and not self.pending and not self.left_open
+
+    @_needs(sale, row.SHIPMENT)
+    def payment_reversed(self) -> bool:
+        """Whether the payment was disputed or refunded in full before packing began, and nobody said to ship."""
+        sale = self.sale
+        if sale.charge is None or sale.shipment_state is not ShipmentState.RELEASED:
+            return False
+        refunded = 0 < sale.charge.taken_cents <= sale.repaid_cents and sale.keep_cents > sale.by_hand_cents
+        return (refunded or sale.charge.disputed_cents > 0) and not has(self.item, row.Shipment.KEPT_AT)
+
+    @_needs(paid, payment_reversed, sale, row.SHIPMENT)
+    def may_ship(self) -> bool:
+        """Whether `Sale.remaining` may leave the shop. These writes change the answer:
+
+        - Yes, once it is paid. `Orders.take_out_of_pending` writes that, for the saga's last step or the reconciler.
+          The decider does, when a person settles what a closed case left open. Both use `paid.release_of`.
+        - No, once the customer, the shop, the warehouse or support cancels all its lines: `Sales.accept`.
+        - No, once the ledger hears of a dispute or a full refund before packing. The reconciler then opens a case.
+        - Yes again, if a person closes that case: `Sales.ship_anyway`.
+
+        An order that was not released to a warehouse is shipped by GET's answer, which ignores a reversed payment.
+        """
+        shipment = shipment_from(self.item)
+        if shipment is None:
+            return self.paid and bool(self.sale.remaining)
+        return shipment.state is not ShipmentState.CANCELLED and not self.payment_reversed

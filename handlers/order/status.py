@@ -9,6 +9,8 @@ from __future__ import annotations
 from enum import StrEnum
 from typing import TYPE_CHECKING
 
+from handlers.order import row
+
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
@@ -40,7 +42,7 @@ class StepName(StrEnum):
     CONCLUDE_CANCELLATION = "ConcluirCancelamento"
 
 
-PAYMENT_SECRETS = ("cartaoToken", "urlRetorno", "acao", "tokenDaEspera")
+PAYMENT_SECRETS = tuple(map(str, row.SECRETS))
 """Every write that leaves RECEBIDO removes these attributes."""
 
 AWAIT_PAYMENT = "AguardarPagamento"

@@ -7,7 +7,8 @@ from enum import StrEnum
 from typing import TYPE_CHECKING, Final
 
 from handlers.common.clock import from_iso, iso
-from handlers.common.table import Table, optional_text, s
+from handlers.common.expressions import Attribute
+from handlers.common.table import Table, optional_text
 
 if TYPE_CHECKING:
     from mypy_boto3_dynamodb import DynamoDBClient
@@ -19,6 +20,10 @@ FAILURES_TO_OPEN: Final = 5
 FORGET_SECONDS: Final = 3600
 """Failures are forgotten when there was none for so long."""
 TURN_SECONDS: Final = 60
+
+_FAILED: Final = Attribute("pedidos")
+_CHANGED_AT: Final = Attribute("mudouEm")
+_RESET_AT: Final = Attribute("zeradoEm")
 
 
 class Turn(StrEnum):
@@ -52,34 +57,26 @@ class Circuits:
 
     def read(self, name: str) -> Circuit:
         """The circuit of that gateway."""
-        item = self._table.read(name, ("pedidos", "mudouEm", "zeradoEm")) or {}
-        changed, reset = optional_text(item, "mudouEm"), optional_text(item, "zeradoEm")
+        item = self._table.read(name, (_FAILED, _CHANGED_AT, _RESET_AT)) or {}
+        changed, reset = optional_text(item, _CHANGED_AT), optional_text(item, _RESET_AT)
         if changed is None:
             return Circuit()
         recent = changed > iso(self._now() - FORGET_SECONDS * self._scale)
-        failed = (optional_text(item, "pedidos") or "").split() if recent else ()
+        failed = (optional_text(item, _FAILED) or "").split() if recent else ()
         return Circuit(tuple(failed), from_iso(reset) if reset else 0, changed)
 
     def add_failure(self, name: str, circuit: Circuit, order_id: str) -> Circuit:
         """Count the order, and return the circuit. A failure that loses a race is dropped: its order tries again."""
         failed = tuple(dict.fromkeys((*circuit.failed, order_id)))[:FAILURES_TO_OPEN]
         now = iso(self._now())
-        written = self._table.update(
-            name,
-            update="SET #pedidos = :failed, #mudouEm = :now",
-            condition="attribute_not_exists(#mudouEm) OR #mudouEm = :read",
-            values={":failed": s(" ".join(failed)), ":now": s(now), ":read": s(circuit.version)},
-        )
+        as_read = _CHANGED_AT.absent | _CHANGED_AT.equals(circuit.version)
+        written = self._table.write(name, _FAILED.set(" ".join(failed)), _CHANGED_AT.set(now), when=as_read)
         return Circuit(failed, circuit.reset_at, now) if written else circuit
 
     def reset(self, name: str) -> bool:
         """A bank answered: close the circuit, and forget the failures. False if there were none."""
-        return self._table.update(
-            name,
-            update=f"SET #mudouEm = :now, #zeradoEm = :now REMOVE #pedidos, #{Turn.WAITING}, #{Turn.NEW}",
-            condition="attribute_exists(#pedidos)",
-            values={":now": s(iso(self._now()))},
-        )
+        now, forget = iso(self._now()), (_FAILED.remove(), *(Attribute(turn.value).remove() for turn in Turn))
+        return self._table.write(name, _CHANGED_AT.set(now), _RESET_AT.set(now), *forget, when=_FAILED.exists)
 
     def take_turn(self, name: str, turn: Turn) -> bool:
         """Whether the caller may probe now."""
@@ -90,10 +87,6 @@ class Circuits:
         return self._take(name, "vezDaFila", 2 * TURN_SECONDS)
 
     def _take(self, name: str, turn: str, every: float) -> bool:
-        now = self._now()
-        return self._table.update(
-            name,
-            update=f"SET #{turn} = :now",
-            condition=f"attribute_not_exists(#{turn}) OR #{turn} <= :due",
-            values={":now": s(iso(now)), ":due": s(iso(now - every * self._scale))},
-        )
+        now, taken_at = self._now(), Attribute(turn)
+        due = taken_at.absent | taken_at.at_most(iso(now - every * self._scale))
+        return self._table.write(name, taken_at.set(iso(now)), when=due)

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 from handlers.common.clock import from_iso, iso
 from handlers.common.table import Table, optional_text
 from handlers.order.cases import CASES_INDEX
-from handlers.order.row import CANCELLING, LIST, PENDING_SINCE
+from handlers.order.row import CANCELLING, CREATED_AT, DECIDED_AT, ID, LIST, PENDING_SINCE
 from handlers.order.waiting import CUSTOMER_LIST, GatewayList
 from handlers.outage.limits import MOST_WAITING
 
@@ -22,7 +22,7 @@ class Marks:
     """A mark never hides a case, and a late one never lands on an order that has ended."""
 
     def __init__(self, client: DynamoDBClient, table: str) -> None:
-        self._table = Table(client, table, "pedidoId")
+        self._table = Table(client, table, ID)
 
     def mark_running(self, order_id: str) -> bool:
         """The order waits inside its execution. False if the row stays as it is."""
@@ -36,12 +36,11 @@ class Marks:
 
     def count(self, mark: GatewayList, *, accepted_by: float) -> int:
         """How many orders have the mark, up to `MOST_WAITING`. The index may lag."""
-        found = self._table.keys_until(
-            CASES_INDEX, partition=("lista", mark), until=("criadoEm", iso(accepted_by)), pages=_PAGES
-        )
+        keys = LIST.equals(mark) & CREATED_AT.at_most(iso(accepted_by))
+        found = self._table.find_keys(CASES_INDEX, keys, pages=_PAGES)
         return sum(1 for _ in islice(found, MOST_WAITING))
 
     def decided_at(self, order_id: str) -> float | None:
         """When a person last decided the order's case; None if nobody did."""
-        decided = optional_text(self._table.read(order_id, ("decididoEm",)) or {}, "decididoEm")
+        decided = optional_text(self._table.read(order_id, (DECIDED_AT,)) or {}, DECIDED_AT)
         return from_iso(decided) if decided is not None else None

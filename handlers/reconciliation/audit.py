@@ -17,11 +17,12 @@ from itertools import islice
 from typing import TYPE_CHECKING, Final, TypeVar
 
 from handlers.common.clock import iso
-from handlers.common.table import MalformedItemError
+from handlers.common.table import MOST_KEYS, MalformedItemError, optional_text
 from handlers.order.errors import ErroInesperado
 from handlers.order.gateway import ListsByTime, PaymentState
 from handlers.order.ledger import PAYMENT_ATTRIBUTES, ChargeState, charge_from, refunds_from, returned_cents
 from handlers.order.listing import TIME_INDEX
+from handlers.order.row import CREATED_AT, STATUS
 from handlers.order.status import FINAL, Status
 from handlers.reconciliation.rows import CASE_ORIGIN
 
@@ -40,8 +41,6 @@ SETTLING_SECONDS: Final = 1800
 """Younger payments may still be under way, and are left for the next time."""
 
 _MONEY: Final = frozenset({PaymentState.HELD, PaymentState.TAKEN})
-_BATCH: Final = 100
-"""The most that BatchGetItem takes."""
 _SLICE_SECONDS: Final = 8
 """What a slice should take: the work on one that is cut short is lost."""
 _SPARE_SECONDS: Final = 10
@@ -96,7 +95,7 @@ class Position:
     """How far an audit is, in epoch seconds."""
 
     since: int
-    settled: int  # payments made later may still be under way
+    settled: int  # the cutoff: later payments may be under way. Saved positions and `cesta cases audit` use this name
     until: int
     at: int  # everything before was compared
     width: int = 3600  # of the next slice
@@ -223,9 +222,8 @@ class Audit:
     def _placed(self, position: Position) -> Iterator[str]:
         end = min(position.end, position.settled)
         for status in Status if position.at < end else ():
-            yield from self._orders.keys_until(
-                TIME_INDEX, partition=("status", status), since=iso(position.at), until=("criadoEm", iso(end - 0.0005))
-            )
+            keys = STATUS.equals(status) & CREATED_AT.between(iso(position.at), iso(end - 0.0005))
+            yield from self._orders.find_keys(TIME_INDEX, keys)
 
     def _look_for(self, gateway: PaymentGateway, minute: int, refs: Sequence[PaymentRef]) -> None:
         """An order that waited was paid in a later slice: its payment is missing only if the gateway says so."""
@@ -242,7 +240,7 @@ class Audit:
 
     def _batches(self, items: Iterable[T]) -> Iterator[list[T]]:
         remaining = self._in_time(items)
-        while batch := list(islice(remaining, _BATCH)):
+        while batch := list(islice(remaining, MOST_KEYS)):
             yield batch
 
     def _in_time(self, items: Iterable[T]) -> Iterator[T]:
@@ -278,7 +276,7 @@ def _compare(row: Item | None, listed: ListedPayment) -> Mismatch | None:
         return Mismatch.UNREADABLE
     if charge is None or charge.payment_id != listed.payment_id:
         return Mismatch.OTHER_PAYMENT
-    if charge.state is ChargeState.INICIADA and row.get("status", {}).get("S") not in FINAL:
+    if charge.state is ChargeState.INICIADA and optional_text(row, STATUS) not in FINAL:
         # The ledger knows that it may be authorised, and the saga or a person still has the order.
         return None
     if charge.state is not ChargeState.APROVADA:

@@ -11,7 +11,8 @@ from contextlib import suppress
 from dataclasses import asdict, dataclass, replace
 from typing import TYPE_CHECKING, Final
 
-from handlers.common.table import n, s, text
+from handlers.common.expressions import Attribute
+from handlers.common.table import text
 from handlers.order.errors import ConflitoTransitorioError, ErroInesperado, GatewayIndisponivelError
 from handlers.reconciliation.audit import Difference, Position, TooManyPaymentsError
 from handlers.saga.event import UNKNOWN_ORDER
@@ -24,6 +25,8 @@ if TYPE_CHECKING:
     from handlers.reconciliation.audit import Audit
 
 _KEY: Final = "diaria"
+_POSITION: Final = Attribute("posicao")
+_LEASED_UNTIL: Final = Attribute("emUsoAte")
 _OVERDUE_SECONDS: Final = 12 * 3600
 
 
@@ -58,7 +61,7 @@ class DailyAudit:
     def _run(self, saved: Position | None, position: Position) -> None:
         lease = math.ceil(self.now() + self.audit.seconds_left())
         # Narrower, in case this run dies: a slice that outlasts the function would do so every time.
-        if not self._claim(saved, position.narrower(), lease):
+        if not self._take_lease(saved, position.narrower(), lease):
             return
         try:
             # An outage has its own alarm, and the next round goes on.
@@ -74,29 +77,17 @@ class DailyAudit:
         self.progress(position.at)
 
     def _read(self) -> Position | None:
-        item = self.table.read(_KEY, ("posicao",))
-        return None if item is None else Position(**json.loads(text(item, "posicao")))
+        item = self.table.read(_KEY, (_POSITION,))
+        return None if item is None else Position(**json.loads(text(item, _POSITION)))
 
-    def _claim(self, saved: Position | None, position: Position, lease: int) -> bool:
-        return self.table.update(
-            _KEY,
-            update="SET #posicao = :nova, #emUsoAte = :ate",
-            condition="attribute_not_exists(#posicao) OR (#posicao = :lida AND #emUsoAte < :agora)",
-            values={
-                ":nova": s(_as_text(position)),
-                ":lida": s(_as_text(saved or position)),
-                ":ate": n(lease),
-                ":agora": n(int(self.now())),
-            },
-        )
+    def _take_lease(self, saved: Position | None, position: Position, lease: int) -> bool:
+        free = _POSITION.equals(_as_text(saved or position)) & _LEASED_UNTIL.below(int(self.now()))
+        changes = _POSITION.set(_as_text(position)), _LEASED_UNTIL.set(lease)
+        return self.table.write(_KEY, *changes, when=_POSITION.absent | free)
 
     def _save(self, position: Position, lease: int, *, until: int) -> None:
-        self.table.update(
-            _KEY,
-            update="SET #posicao = :nova, #emUsoAte = :ate",
-            condition="#emUsoAte = :minha",
-            values={":nova": s(_as_text(position)), ":ate": n(until), ":minha": n(lease)},
-        )
+        changes = _POSITION.set(_as_text(position)), _LEASED_UNTIL.set(until)
+        self.table.write(_KEY, *changes, when=_LEASED_UNTIL.equals(lease))
 
 
 def _as_text(position: Position) -> str:

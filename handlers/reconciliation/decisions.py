@@ -80,26 +80,26 @@ def decide_pending(
     now: float,
     timing: ReconcilerTiming,
 ) -> CaseReason | Act | None:
-    """What to do about an order that is not settled: call a person for a reason, act, or nothing.
+    """What to do about a pending order: call a person for a reason, act, or nothing.
 
     Read the order after its execution. Only a CONFIRMADO order needs its reservation.
     """
-    if row.pending_since is None or (execution is not None and execution.is_alive):
+    if not row.state.pending or (execution is not None and execution.is_alive):
         return None
     if row.status is Status.CONFIRMADO:
-        unpaid = row.charge is not None and row.charge.unpaid_cents
+        unpaid = row.state.unpaid_cents
         if not unpaid and reservation is not None and reservation.state is ReservationState.SETTLED:
             return Act.TAKE_OUT
         reason = CaseReason.UNPAID if unpaid else CaseReason.STOCK_IN_CLOSED_ORDER
-        in_the_lane = row.express_at is not None and execution is None and row.case is None
+        in_the_lane = row.state.in_express_lane and execution is None
         return _decide_not_started(row, reason, now, timing) if in_the_lane else reason
     if row.status in FINAL:
         return None
     if row.status is Status.RECEBIDO and execution is None:
-        reason = CaseReason.NOT_STARTED if row.express_at is None else CaseReason.EXECUTION_DIED
+        reason = CaseReason.NOT_STARTED if row.state.express_at is None else CaseReason.EXECUTION_DIED
         return _decide_not_started(row, reason, now, timing)
     if row.status is Status.REQUER_INTERVENCAO_HUMANA and row.case is not None and row.case.key is not None:
-        reason = CaseReason(row.case.fields["motivo"].get("S", CaseReason.EXECUTION_DIED))
+        reason = CaseReason(row.case.reason or CaseReason.EXECUTION_DIED)
         if row.case.key == key_of_case(execution, reason):
             # The same case once more, because its message may be due again. Its first reason stays.
             return reason
@@ -114,7 +114,7 @@ def _decide_not_started(
     too_old = row.order.too_old_to_start(now)
     # The starter refuses an order that is too old, but the last message may still be on its way.
     wait = timing.start_wait * (1 if too_old else START_WAITS[min(times, MOST_RESENDS)])
-    if now - max(from_iso(row.express_at or row.order.created_at), row.resends.last) < wait:
+    if now - max(from_iso(row.state.express_at or row.order.created_at), row.resends.last) < wait:
         return None
     return reason if too_old or times >= MOST_RESENDS else Act.SEND_AGAIN
 
@@ -132,20 +132,6 @@ def message_due(case: HumanCase | None, key: str, *, now: float) -> bool:
     if case.notified_at is None:
         return now - case.claimed_at >= CLAIM_IN_PROGRESS_SECONDS
     return now - case.notified_at >= _REMINDER_SECONDS
-
-
-def waiting_since(row: ReconcilerRow) -> float | None:
-    """Since when a pending order waits for a person, in epoch seconds; None if it does not.
-
-    A confirmed order whose reservation cannot be settled waits in its execution, since its row last changed.
-    """
-    waits = row.status in (Status.REQUER_INTERVENCAO_HUMANA, Status.CONFIRMADO)
-    if row.pending_since is None or not waits or row.wait is Wait.GATEWAY:
-        return None
-    if row.express_at is not None and row.case is None and row.wait is not Wait.PERSON:
-        return None  # it is under way, or will be sent again
-    opened = row.case.opened_at if row.case is not None else None
-    return opened if opened is not None else from_iso(row.updated_at)
 
 
 def keeps_money(row: ReconcilerRow) -> bool:
@@ -174,7 +160,12 @@ def hold_overdue(row: ReconcilerRow, *, now: float) -> bool:
 
 def hold_left_to_a_person(row: ReconcilerRow) -> bool:
     """Whether a case has an open authorisation, which people may capture or void in the gateway's dashboard."""
-    return row.wait is Wait.PERSON and row.charge is not None and not row.charge.taken_cents and keeps_money(row)
+    return (
+        row.state.waits_for is Wait.PERSON
+        and row.charge is not None
+        and not row.charge.taken_cents
+        and keeps_money(row)
+    )
 
 
 def left_open(row: ReconcilerRow, *words: str) -> bool:

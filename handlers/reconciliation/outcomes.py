@@ -51,7 +51,7 @@ class Cases:
 
     def open(self, row: ReconcilerRow, execution: Execution | None, reason: CaseReason, key: str) -> OrderOutcome:
         """Make the order a case, unless its row has changed since it was read."""
-        opened_at = self.rows.claim(row, key=key, reason=reason)
+        opened_at = self.rows.open_case(row, key=key, reason=reason)
         if opened_at is None:
             return OrderOutcome.HEALTHY
         self.call_person(message(row, reason, execution))

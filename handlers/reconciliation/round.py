@@ -22,7 +22,6 @@ from handlers.reconciliation.decisions import (
     hold_overdue,
     key_of_case,
     message_due,
-    waiting_since,
 )
 from handlers.reconciliation.outcomes import Cases, OrderOutcome, RoundResult
 from handlers.reconciliation.rows import CaseReason, OrderIndex
@@ -126,7 +125,7 @@ class OrderReconciler:
         row = self.rows.read(order_id)
         if row is None:
             raise ErroInesperado(order_id, "an execution failed, but the order is not in the table; find out why")
-        after_sale = row.status is Status.CONFIRMADO and row.pending_since is None
+        after_sale = row.status is Status.CONFIRMADO and not row.state.pending
         if after_sale:
             return row, self.sale_check.check(RoundResult(), order_id, ask=False)
         return row, self._settle(row, execution)
@@ -174,7 +173,7 @@ class OrderReconciler:
             return self.sale_check.check(done, order_id, ask=ask)
         if index is OrderIndex.CHECKS:
             return self._check_closed(done, row, execution, ask=ask)
-        done.see_case(waiting_since(row), now=self.now())
+        done.see_case(row.state.case_since, now=self.now())
         done.holds_ending += hold_ends_soon(row, now=self.now(), timing=self.timing)
         outcome = self._settle(row, execution)
         if ask and hold_overdue(row, now=self.now()):
@@ -198,7 +197,7 @@ class OrderReconciler:
                 return self._call_person(row, execution, decision)
 
     def _send_again(self, row: ReconcilerRow) -> OrderOutcome:
-        if self.waiting >= MOST_WAITING and row.express_at is None:
+        if self.waiting >= MOST_WAITING and row.state.express_at is None:
             # Its message is not lost: the starter holds it.
             return OrderOutcome.HEALTHY
         # Counted first: a crash in between costs one of the few messages, but never sends without end.

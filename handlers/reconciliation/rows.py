@@ -11,28 +11,15 @@ from enum import StrEnum
 from typing import TYPE_CHECKING, Final
 
 from handlers.common.clock import from_iso, iso
-from handlers.common.expressions import Stored
-from handlers.common.table import Table, integer, member, n, optional_integer, optional_text, s, submap, text
+from handlers.common.expressions import Stored, item_of
+from handlers.common.table import Table, integer, member, optional_integer, optional_text, submap, text
+from handlers.order import row
 from handlers.order.cases import CaseList, SaleCause
 from handlers.order.ledger import LedgerCharge, charge_from, refunds_from
 from handlers.order.orders import POSTED_ATTRIBUTES, Order, order_from
 from handlers.order.outbox import status_entry
-from handlers.order.row import (
-    ASKED_AT,
-    CASE,
-    CASE_TOKEN,
-    CAUSE,
-    CHECK_AT,
-    EVENTS,
-    FORGET_SECRETS,
-    LIST,
-    PENDING_SINCE,
-    RESENT,
-    STATUS,
-    UPDATED_AT,
-)
+from handlers.order.state import OrderState, attributes_for
 from handlers.order.status import FINAL, RECONCILER_TRANSITIONS, TRANSITIONS, Status
-from handlers.order.waiting import Wait, waits_for
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -43,19 +30,9 @@ if TYPE_CHECKING:
     from handlers.common.table import Item
     from handlers.order.gateway import Refund
 
-RECONCILER_ATTRIBUTES: Final = (
-    *POSTED_ATTRIBUTES,
-    "status",
-    "atualizadoEm",
-    "pendenteDesde",
-    "verificarEm",
-    "motivo",
-    "cobranca",
-    "estornos",
-    "caso",
-    "reenvio",
-    "lista",
-    "expressoEm",
+RECONCILER_ATTRIBUTES: Final = attributes_for(
+    *(OrderState.case_since, OrderState.in_express_lane, OrderState.unpaid_cents),
+    *(*POSTED_ATTRIBUTES, row.CHECK_AT, row.REASON, row.REFUNDS, row.RESENT),
 )
 """What `ReconcilerRows.read` reads."""
 
@@ -70,12 +47,12 @@ class OrderIndex(StrEnum):
     """The indexes of ``cesta-pedidos`` by which orders are found. Their hash key is ``status``."""
 
     PENDING = "pendentes"
-    """Orders that are not settled yet."""
+    """Orders whose saga has not ended."""
     CHECKS = "verificacoes"
     """Closed orders whose money and stock must be looked at again."""
 
 
-INDEX_SORT_KEYS: Final = {OrderIndex.PENDING: "pendenteDesde", OrderIndex.CHECKS: "verificarEm"}
+INDEX_SORT_KEYS: Final = {OrderIndex.PENDING: row.PENDING_SINCE, OrderIndex.CHECKS: row.CHECK_AT}
 """The sort key of each index. An order without this attribute is not in the index."""
 
 
@@ -106,12 +83,8 @@ class HumanCase:
     claimed_at: int  # when a run claimed it, epoch seconds
     notified_at: int | None  # when its message was queued, epoch seconds
     left_open_text: str | None  # what a person left open on purpose, as JSON text
-
-    @property
-    def opened_at(self) -> float | None:
-        """Epoch seconds; None if the case does not say."""
-        opened = self.fields.get("abertoEm", {}).get("S")
-        return from_iso(opened) if opened is not None else None
+    opened_at: float | None  # epoch seconds; None if the case does not say
+    reason: str | None
 
 
 @dataclass(frozen=True)
@@ -127,17 +100,15 @@ class ReconcilerRow:
     """One order, consistently read."""
 
     order: Order
+    state: OrderState
     status: Status
     updated_at: str
-    pending_since: str | None  # while it is not settled
     check_at: str | None  # once it is closed: when to look at it again
     reason: str | None  # class name of the error that stopped it
     charge: LedgerCharge | None
     refunds: tuple[Refund, ...]
     case: HumanCase | None
     resends: Resends
-    wait: Wait | None = None
-    express_at: str | None = None  # when it entered the Express lane
 
     @property
     def order_id(self) -> str:
@@ -149,14 +120,13 @@ class ReconcilerRows:
     """The orders, as the reconciler finds and marks them."""
 
     def __init__(self, client: DynamoDBClient, table: str, *, now: Clock) -> None:
-        self._table = Table(client, table, "pedidoId")
+        self._table = Table(client, table, row.ID)
         self._now = now
 
     def find(self, index: OrderIndex, status: Status, *, until: float) -> Iterator[str]:
         """Ids of the orders with that status in the index up to an epoch second, oldest first."""
-        return self._table.keys_until(
-            index, partition=("status", status), until=(INDEX_SORT_KEYS[index], iso(until)), pages=_PAGES
-        )
+        keys = row.STATUS.equals(status) & INDEX_SORT_KEYS[index].at_most(iso(until))
+        return self._table.find_keys(index, keys, pages=_PAGES)
 
     def read(self, order_id: str) -> ReconcilerRow | None:
         """The order; None if there is none."""
@@ -165,71 +135,76 @@ class ReconcilerRows:
             return None
         return ReconcilerRow(
             order=order_from(order_id, item),
-            status=member(item, "status", Status),
-            updated_at=text(item, "atualizadoEm"),
-            pending_since=optional_text(item, "pendenteDesde"),
-            check_at=optional_text(item, "verificarEm"),
-            reason=optional_text(item, "motivo"),
+            status=member(item, row.STATUS, Status),
+            updated_at=text(item, row.UPDATED_AT),
+            check_at=optional_text(item, row.CHECK_AT),
+            reason=optional_text(item, row.REASON),
             charge=charge_from(item),
             refunds=refunds_from(item),
             case=_case(item),
             resends=_resent(item),
-            wait=waits_for(optional_text(item, "lista")),
-            express_at=optional_text(item, "expressoEm"),
+            state=OrderState(item),
         )
 
-    def claim(self, row: ReconcilerRow, *, key: str, reason: CaseReason) -> int | None:
+    def open_case(self, order: ReconcilerRow, *, key: str, reason: CaseReason) -> int | None:
         """Make the order a case for a person, before the message is sent. None if the order changed meanwhile.
 
         Otherwise returns the epoch second of the claim. The status becomes REQUER_INTERVENCAO_HUMANA where it may. An
         order that is CONFIRMADO or RESOLVIDO_MANUALMENTE keeps its status.
         """
-        now, status = self._now(), _status_of_case(row.status)
-        changes = [STATUS.set(status), UPDATED_AT.set(iso(now)), *FORGET_SECRETS]
-        changes += CASE.set(Stored({"M": _new_case(row, key, reason, now)})), CAUSE.set(reason), CASE_TOKEN.remove()
-        changes += LIST.set(CaseList.WAITING), ASKED_AT.set(iso(now))
-        if status is not row.status:
-            changes.append(EVENTS.append(status_entry(status, iso(now))))
-        if status is not row.status and row.check_at is not None:
+        now, status = self._now(), _status_of_case(order.status)
+        changes = [row.STATUS.set(status), row.UPDATED_AT.set(iso(now)), *row.FORGET_SECRETS]
+        changes += (
+            row.CASE.set(Stored({"M": _new_case(order, key, reason, now)})),
+            row.CAUSE.set(reason),
+            row.CASE_TOKEN.remove(),
+        )
+        changes += row.LIST.set(CaseList.WAITING), row.ASKED_AT.set(iso(now))
+        if status is not order.status:
+            changes.append(row.EVENTS.append(status_entry(status, iso(now))))
+        if status is not order.status and order.check_at is not None:
             # A closed order is open again: move it to the other index. One that stays closed stays due there.
-            changes += PENDING_SINCE.set(iso(now)), CHECK_AT.remove()
-        same_case = CASE.absent if row.case is None else CASE.equals(Stored({"M": row.case.fields}))
-        when = STATUS.equals(row.status) & UPDATED_AT.equals(row.updated_at) & same_case
-        return int(now) if self._table.write(row.order_id, *changes, when=when) else None
+            changes += row.PENDING_SINCE.set(iso(now)), row.CHECK_AT.remove()
+        same_case = row.CASE.absent if order.case is None else row.CASE.equals(Stored({"M": order.case.fields}))
+        when = row.STATUS.equals(order.status) & row.UPDATED_AT.equals(order.updated_at) & same_case
+        return int(now) if self._table.write(order.order_id, *changes, when=when) else None
 
-    def reopen(self, row: ReconcilerRow, reason: CaseReason) -> bool:
+    def reopen(self, order: ReconcilerRow, reason: CaseReason) -> bool:
         """Stop calling an order undone whose execution waits for a person. False if none waits.
 
         The task token stays: that execution gets the answer, and has sent the message.
         """
         now, status = iso(self._now()), Status.REQUER_INTERVENCAO_HUMANA
         return self._table.write(
-            row.order_id,
-            *(STATUS.set(status), UPDATED_AT.set(now), EVENTS.append(status_entry(status, now))),
-            *(CAUSE.set(reason), CASE.set_once({"origem": "saga", "abertoEm": now})),
-            *(PENDING_SINCE.set(now), CHECK_AT.remove()),
-            when=STATUS.equals(row.status) & CASE_TOKEN.exists,
+            order.order_id,
+            *(row.STATUS.set(status), row.UPDATED_AT.set(now), row.EVENTS.append(status_entry(status, now))),
+            *(row.CAUSE.set(reason), row.CASE.set_once({row.Case.ORIGIN: "saga", row.Case.OPENED_AT: now})),
+            *(row.PENDING_SINCE.set(now), row.CHECK_AT.remove()),
+            when=row.STATUS.equals(order.status) & row.CASE_TOKEN.exists,
         )
 
     def mark_notified(self, order_id: str, *, key: str, claimed_at: int) -> bool:
         """Record that the message of this claim was sent. False if there is another claim since."""
-        when = (CASE / "chave").equals(key) & (CASE / "reivindicadoEm").equals(claimed_at)
-        return self._table.write(order_id, (CASE / "avisadoEm").set(int(self._now())), when=when)
+        when = row.Case.KEY.equals(key) & row.Case.CLAIMED_AT.equals(claimed_at)
+        return self._table.write(order_id, row.Case.NOTIFIED_AT.set(int(self._now())), when=when)
 
-    def count_resend(self, row: ReconcilerRow) -> bool:
+    def count_resend(self, order: ReconcilerRow) -> bool:
         """Count one more message of an order without an execution, before it is sent. False if the order changed."""
-        times = row.resends.times
-        when = STATUS.equals(row.status) & ((RESENT / "vezes").equals(times) if times else RESENT.absent)
-        return self._table.write(row.order_id, RESENT.set({"vezes": times + 1, "em": int(self._now())}), when=when)
+        times = order.resends.times
+        when = row.STATUS.equals(order.status) & (row.Resent.TIMES.equals(times) if times else row.RESENT.absent)
+        counted = row.RESENT.set({row.Resent.TIMES: times + 1, row.Resent.AT: int(self._now())})
+        return self._table.write(order.order_id, counted, when=when)
 
-    def check_soon(self, row: ReconcilerRow) -> bool:
+    def check_soon(self, order: ReconcilerRow) -> bool:
         """Have the next round look at a closed order. False if its status changed meanwhile."""
-        return self._table.write(row.order_id, CHECK_AT.set(iso(self._now())), when=STATUS.equals(row.status))
+        return self._table.write(
+            order.order_id, row.CHECK_AT.set(iso(self._now())), when=row.STATUS.equals(order.status)
+        )
 
-    def reschedule(self, row: ReconcilerRow, when: float | None) -> bool:
+    def reschedule(self, order: ReconcilerRow, when: float | None) -> bool:
         """Set when to look at a closed order again, or never. False if another run did so meanwhile."""
-        look = CHECK_AT.set(None if when is None else iso(when))
-        return self._table.write(row.order_id, look, when=CHECK_AT.equals(row.check_at or ""))
+        look = row.CHECK_AT.set(None if when is None else iso(when))
+        return self._table.write(order.order_id, look, when=row.CHECK_AT.equals(order.check_at or ""))
 
 
 def _status_of_case(status: Status) -> Status:
@@ -237,38 +212,35 @@ def _status_of_case(status: Status) -> Status:
     return Status.REQUER_INTERVENCAO_HUMANA if Status.REQUER_INTERVENCAO_HUMANA in allowed else status
 
 
-def _new_case(row: ReconcilerRow, key: str, reason: CaseReason, now: float) -> Item:
-    before = dict(row.case.fields) if row.case is not None else {}
-    before.pop("avisadoEm", None)
-    if row.case is not None and row.case.key != key:
-        # What was left open on purpose was another matter.
-        before.pop("pendencias", None)
-    if row.status in FINAL and (row.case is None or row.case.key != key):
-        # A new case, not the one that was closed.
-        before["abertoEm"] = s(iso(now))
-    return {
-        "abertoEm": s(iso(now)),
-        **before,
-        "origem": s(CASE_ORIGIN),
-        "motivo": s(reason),
-        "chave": s(key),
-        "reivindicadoEm": n(int(now)),
-    }
+def _new_case(order: ReconcilerRow, key: str, reason: CaseReason, now: float) -> Item:
+    case, stored = order.case, row.Case
+    before: Item = {} if case is None else case.fields
+    is_another = case is None or case.key != key
+    # What was left open on purpose was another matter.
+    dropped = (stored.NOTIFIED_AT, stored.LEFT_OPEN) if is_another else (stored.NOTIFIED_AT,)
+    kept = {name: value for name, value in before.items() if row.CASE / name not in dropped}
+    opened = item_of({stored.OPENED_AT: iso(now)})
+    claim = item_of({stored.ORIGIN: CASE_ORIGIN, stored.REASON: reason, stored.KEY: key, stored.CLAIMED_AT: int(now)})
+    # In a closed order, it is a new case and not the one that was closed.
+    return (kept | opened if is_another and order.status in FINAL else opened | kept) | claim
 
 
 def _case(item: Item) -> HumanCase | None:
-    case = submap(item, "caso")
+    case, opened = submap(item, row.CASE), optional_text(item, row.Case.OPENED_AT)
     if case is None:
         return None
     return HumanCase(
         fields=case,
-        key=optional_text(case, "chave"),
-        claimed_at=optional_integer(case, "reivindicadoEm") or 0,
-        notified_at=optional_integer(case, "avisadoEm"),
-        left_open_text=optional_text(case, "pendencias"),
+        key=optional_text(item, row.Case.KEY),
+        claimed_at=optional_integer(item, row.Case.CLAIMED_AT) or 0,
+        notified_at=optional_integer(item, row.Case.NOTIFIED_AT),
+        left_open_text=optional_text(item, row.Case.LEFT_OPEN),
+        opened_at=None if opened is None else from_iso(opened),
+        reason=optional_text(item, row.Case.REASON),
     )
 
 
 def _resent(item: Item) -> Resends:
-    resent = submap(item, "reenvio")
-    return Resends() if resent is None else Resends(integer(resent, "vezes"), integer(resent, "em"))
+    if row.RESENT not in item:
+        return Resends()
+    return Resends(integer(item, row.Resent.TIMES), integer(item, row.Resent.AT))

@@ -8,11 +8,9 @@ from typing import TYPE_CHECKING
 from handlers.cancellation.messages import queue_message
 from handlers.common.clock import from_iso
 from handlers.order.cases import SaleCause
-from handlers.order.errors import (
-    ErroInesperado,
-    GatewayIndisponivelError,
-)
+from handlers.order.errors import ErroInesperado, GatewayIndisponivelError
 from handlers.order.gateway import RefundState
+from handlers.order.state import OrderState
 from handlers.order.waiting import Wait
 from handlers.reconciliation.closed import REFUND_LOOKS
 from handlers.reconciliation.decisions import message_due
@@ -51,7 +49,7 @@ class SaleCheck:
         The warehouse drops an order that it is refused. If the refund failed before the next round, nobody would ship.
         """
         sale = self.sales.read(order_id)
-        if sale is not None and sale.reversed:
+        if sale is not None and OrderState(sale.item).payment_reversed:
             self.check(RoundResult(), order_id, ask=False)
 
     def check(self, done: RoundResult, order_id: str, *, ask: bool) -> OrderOutcome:
@@ -61,17 +59,20 @@ class SaleCheck:
         # The execution first: what it wrote before it ended is then in the row. Writes demand `row` as it was read.
         execution = self.executions.of_cancellation(order_id, number) if number else None
         row, sale = self.rows.read(order_id), self.sales.read(order_id)
-        if row is None or sale is None or len(sale.cancellations) != number or not sale.settled:
+        if row is None or sale is None or len(sale.cancellations) != number:
             return OrderOutcome.HEALTHY
-        if sale.asked_at or (sale.running and row.wait is not Wait.GATEWAY):
-            done.see_case(from_iso(sale.asked_at or row.updated_at), now=self.now())
+        state = OrderState(sale.item)
+        if not state.saga_ended:
+            return OrderOutcome.HEALTHY
+        if state.is_case or (sale.running and state.waits_for is not Wait.GATEWAY):
+            done.see_case(from_iso(state.asked_at or row.updated_at), now=self.now())
         if execution is not None and execution.is_alive:
             return OrderOutcome.HEALTHY
-        if sale.running and execution is None and not sale.asked_at:
+        if sale.running and execution is None and not state.is_case:
             age = self.now() - from_iso(sale.running.accepted_at)
             if age < self.timing.day:
                 return self._queue_again(row, number, age)
-        if reason := _trouble(sale, execution):
+        if reason := _trouble(state, execution):
             return self._open_case(row, sale, execution, reason)
         return self._check_refunds(row, sale, execution) if ask else OrderOutcome.HEALTHY
 
@@ -118,12 +119,13 @@ class SaleCheck:
         return self.cases.open(row, execution, reason, key) if same else OrderOutcome.HEALTHY
 
 
-def _trouble(sale: Sale, execution: Execution | None) -> CaseReason | None:
-    if sale.cause is SaleCause.REVERSED:
+def _trouble(state: OrderState, execution: Execution | None) -> CaseReason | None:
+    sale, cause = state.sale, state.sale_cause
+    if cause is SaleCause.REVERSED:
         return CaseReason.PAYMENT_REVERSED
     died = execution is None or execution.status != "SUCCEEDED"
-    if sale.cause is SaleCause.REFUND or (sale.owed_cents and not sale.running):
+    if cause is SaleCause.REFUND or (sale.owed_cents and not sale.running):
         return CaseReason.REFUND_FAILED
-    if sale.running or (sale.cause and died):
+    if sale.running or (cause and died):
         return CaseReason.CANCELLATION_STOPPED
-    return CaseReason.PAYMENT_REVERSED if sale.reversed else None
+    return CaseReason.PAYMENT_REVERSED if state.payment_reversed else None

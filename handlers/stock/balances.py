@@ -13,7 +13,8 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
 from handlers.common.clock import iso
-from handlers.common.table import Table, integer, n, optional_integer, optional_text, s
+from handlers.common.expressions import Attribute
+from handlers.common.table import Table, integer, n, optional_integer, optional_text
 from handlers.common.transaction import attempts, write_together
 from handlers.order.errors import (
     ConflitoTransitorioError,
@@ -36,6 +37,12 @@ if TYPE_CHECKING:
     from handlers.order.basket import Lines, OrderLine
     from handlers.stock.reservations import Reservations
 
+SKU: Final = Attribute("sku")
+BALANCE: Final = Attribute("saldo")
+PRICE: Final = Attribute("precoCentavos")
+PRICE_SINCE: Final = Attribute("precoDesde")
+FORMER_PRICE: Final = Attribute("precoAnteriorCentavos")
+
 PRICE_GRACE_SECONDS: Final = 15 * 60
 """How long a customer may take from the page that shows a price to the order. An offer binds the shop."""
 
@@ -53,7 +60,7 @@ class Stock:
 
     def __init__(self, client: DynamoDBClient, table: str, reservations: Reservations) -> None:
         self._client = client
-        self._table = Table(client, table, "sku")
+        self._table = Table(client, table, SKU)
         self._reservations = reservations
 
     def reserve(self, order_id: str, lines: Lines, *, ordered_at: float) -> None:
@@ -116,28 +123,15 @@ class Stock:
         raise _contended(order_id)
 
     def _taking(self, line: OrderLine, oldest_price: str) -> TransactWriteItemTypeDef:
-        if line.is_gift:
-            return self._table.change(
-                line.sku, update="SET #saldo = #saldo - :q", condition="#saldo >= :q", values={":q": n(line.quantity)}
-            )
-        # `_price_counts` says the same of an item that was refused.
-        return self._table.change(
-            line.sku,
-            update="SET #saldo = #saldo - :q",
-            condition=(
-                "#saldo >= :q AND "
-                "(#precoCentavos = :preco OR (#precoAnteriorCentavos = :preco AND #precoDesde > :limite))"
-            ),
-            values={":q": n(line.quantity), ":preco": n(line.price_cents), ":limite": s(oldest_price)},
-        )
+        when = BALANCE.at_least(line.quantity)
+        if not line.is_gift:
+            # `_price_counts` says the same of an item that was refused.
+            just_changed = FORMER_PRICE.equals(line.price_cents) & PRICE_SINCE.above(oldest_price)
+            when &= PRICE.equals(line.price_cents) | just_changed
+        return self._table.change(line.sku, BALANCE.add(-line.quantity), when=when)
 
     def _returning(self, sku: str, quantity: int) -> TransactWriteItemTypeDef:
-        return self._table.change(
-            sku,
-            update="SET #saldo = #saldo + :q",
-            condition="attribute_exists(#saldo)",
-            values={":q": n(quantity)},
-        )
+        return self._table.change(sku, BALANCE.add(quantity), when=BALANCE.exists)
 
 
 def _is_made(order_id: str, own: Refused, units: Mapping[str, int]) -> bool:
@@ -162,20 +156,18 @@ def _refusal(order_id: str, lines: Lines, refusals: Sequence[Refused | None], ol
         return SkuInexistenteError(order_id, missing)
     found = [(line, item) for line, item in refused if item is not None]
     other_prices = [
-        (line, optional_integer(item, "precoCentavos"))
-        for line, item in found
-        if not _price_counts(item, line, oldest_price)
+        (line, optional_integer(item, PRICE)) for line, item in found if not _price_counts(item, line, oldest_price)
     ]
     if other_prices:
         return PrecoDivergenteError(order_id, other_prices)
-    return EstoqueInsuficienteError(order_id, [(line, integer(item, "saldo")) for line, item in found])
+    return EstoqueInsuficienteError(order_id, [(line, integer(item, BALANCE)) for line, item in found])
 
 
 def _price_counts(item: Item, line: OrderLine, oldest_price: str) -> bool:
     price = n(line.price_cents)
-    if line.is_gift or item.get("precoCentavos") == price:
+    if line.is_gift or item.get(PRICE) == price:
         return True
-    return item.get("precoAnteriorCentavos") == price and (optional_text(item, "precoDesde") or "") > oldest_price
+    return item.get(FORMER_PRICE) == price and (optional_text(item, PRICE_SINCE) or "") > oldest_price
 
 
 def _contended(order_id: str) -> ConflitoTransitorioError:

@@ -11,17 +11,25 @@ from enum import StrEnum
 from typing import TYPE_CHECKING, Final
 
 from handlers.common.clock import iso
-from handlers.common.table import Table, integer, member, n, optional_integer, s, submap
+from handlers.common.expressions import Attribute
+from handlers.common.table import Table, integer, member, optional_integer, submap
 from handlers.order.errors import ErroInesperado
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from mypy_boto3_dynamodb import DynamoDBClient
-    from mypy_boto3_dynamodb.type_defs import AttributeValueTypeDef, TransactWriteItemTypeDef
+    from mypy_boto3_dynamodb.type_defs import TransactWriteItemTypeDef
 
     from handlers.common.clock import Clock
     from handlers.common.table import Item
+
+ORDER_ID: Final = Attribute("pedidoId")
+STATE: Final = Attribute("estado")
+UNITS: Final = Attribute("unidades")
+_ACTIVE_SINCE: Final = Attribute("ativaDesde")  # only while it is active: it puts the reservation into the index
+_EXPIRES_AT: Final = Attribute("expiraEm")  # only if it was undone
+_RESTOCKED: Final = Attribute("cancelamento")  # number of the last cancellation whose units went back on sale
 
 KEPT_SECONDS: Final = 15 * 24 * 3600
 """How long a reservation that was undone is kept. For 14 days, a failed execution can be redriven and reserve again."""
@@ -58,25 +66,21 @@ class Reservations:
     """The reservations of all orders."""
 
     def __init__(self, client: DynamoDBClient, table: str, *, now: Clock) -> None:
-        self._table = Table(client, table, "pedidoId")
+        self._table = Table(client, table, ORDER_ID)
         self._now = now
 
     def read(self, order_id: str) -> Reservation | None:
         """The order's reservation; None if it has none."""
-        item = self._table.read(order_id, ("estado", "unidades"))
-        return None if item is None else reservation_from(item)
+        item = self._table.read(order_id, (STATE, UNITS))
+        return None if item is None else reservation_from(item, whole=False)
 
     def settle(self, order_id: str) -> bool:
         """Sell the units of a CONFIRMADO order. False if an earlier run sold them.
 
         With any other reservation a person must look, because the customer was told that the order is confirmed.
         """
-        refused = self._table.update_or_see(
-            order_id,
-            update="SET #estado = :efetivada REMOVE #ativaDesde",
-            condition="#estado = :ativa",
-            values={":efetivada": s(ReservationState.SETTLED), ":ativa": s(ReservationState.ACTIVE)},
-        )
+        sold = STATE.set(ReservationState.SETTLED), _ACTIVE_SINCE.remove()
+        refused = self._table.write_or_see(order_id, *sold, when=STATE.equals(ReservationState.ACTIVE))
         if refused is None:
             return True
         found = None if refused.current is None else reservation_from(refused.current).state
@@ -90,54 +94,31 @@ class Reservations:
 
     def cancel(self, order_id: str) -> bool:
         """Refuse the order's reservation, should it still arrive. False if there is one already."""
-        return self._table.insert(
-            {"pedidoId": s(order_id), "estado": s(ReservationState.CANCELLED), "expiraEm": self._expiry()}
-        )
+        return self._table.insert({ORDER_ID: order_id, STATE: ReservationState.CANCELLED, _EXPIRES_AT: self._expiry()})
 
     def opening(self, order_id: str, units: Mapping[str, int]) -> TransactWriteItemTypeDef:
         """The write that makes an active reservation; refused if the order has one already."""
-        return self._table.insertion(
-            {
-                "pedidoId": s(order_id),
-                "estado": s(ReservationState.ACTIVE),
-                "unidades": {"M": {sku: n(quantity) for sku, quantity in units.items()}},
-                # Only active reservations have it: it puts them into the index.
-                "ativaDesde": s(iso(self._now())),
-            }
-        )
+        active = {STATE: ReservationState.ACTIVE, _ACTIVE_SINCE: iso(self._now())}
+        return self._table.insertion({ORDER_ID: order_id, UNITS: units, **active})
 
     def releasing(self, order_id: str) -> TransactWriteItemTypeDef:
         """The write that ends an active reservation without a sale; refused if it is not active."""
-        return self._table.change(
-            order_id,
-            update="SET #estado = :liberada, #expiraEm = :expira REMOVE #ativaDesde",
-            condition="#estado = :ativa",
-            values={
-                ":liberada": s(ReservationState.RELEASED),
-                ":ativa": s(ReservationState.ACTIVE),
-                ":expira": self._expiry(),
-            },
-        )
+        released = STATE.set(ReservationState.RELEASED), _EXPIRES_AT.set(self._expiry()), _ACTIVE_SINCE.remove()
+        return self._table.change(order_id, *released, when=STATE.equals(ReservationState.ACTIVE))
 
     def restocking(self, order_id: str, number: int) -> TransactWriteItemTypeDef:
         """The write that notes a cancellation on a sale; refused the second time. A migrated sale may have no item."""
-        return self._table.change(
-            order_id,
-            update="SET #estado = :efetivada, #cancelamento = :numero",
-            condition="(attribute_not_exists(#estado) OR #estado = :efetivada) "
-            "AND (attribute_not_exists(#cancelamento) OR #cancelamento < :numero)",
-            values={":efetivada": s(ReservationState.SETTLED), ":numero": n(number)},
-        )
+        sold = STATE.absent | STATE.equals(ReservationState.SETTLED)
+        when = sold & (_RESTOCKED.absent | _RESTOCKED.below(number))
+        return self._table.change(order_id, STATE.set(ReservationState.SETTLED), _RESTOCKED.set(number), when=when)
 
-    def _expiry(self) -> AttributeValueTypeDef:
-        return n(int(self._now()) + KEPT_SECONDS)
+    def _expiry(self) -> int:
+        return int(self._now()) + KEPT_SECONDS
 
 
-def reservation_from(item: Item) -> Reservation:
-    """The reservation in an item of the table."""
-    units = submap(item, "unidades") or {}
+def reservation_from(item: Item, *, whole: bool = True) -> Reservation:
+    """The reservation in an item of the table, or in its `STATE` and `UNITS`."""
+    units, restocked = submap(item, UNITS) or {}, optional_integer(item, _RESTOCKED) if whole else None
     return Reservation(
-        member(item, "estado", ReservationState),
-        {sku: integer(units, sku) for sku in units},
-        optional_integer(item, "cancelamento") or 0,
+        member(item, STATE, ReservationState), {sku: integer(units, sku) for sku in units}, restocked or 0
     )

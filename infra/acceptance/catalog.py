@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
 
     from infra.acceptance.workbench import Workbench
-    from infra.ops.orders.facts import GatewayPayment, OrderRow
+    from infra.ops.orders.facts import GatewayPayment
     from infra.ops.orders.history import Execution
 
 HUMAN_ALARM = "compensacao-pendente"
@@ -42,7 +42,7 @@ class _Outcome:
     """What is left of an order after its end."""
 
     execution: Execution | None  # None if the Express lane sold it
-    row: OrderRow
+    row: dict[str, Any]
     free_units: int
     holds_stock: bool
     payments: list[GatewayPayment]

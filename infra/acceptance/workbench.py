@@ -18,7 +18,7 @@ from handlers.order.status import Status
 from infra.ops.errors import OpsError
 from infra.ops.front_door import FrontDoor
 from infra.ops.inventory.goods import Goods, new_product
-from infra.ops.orders.facts import Facts
+from infra.ops.orders.facts import Facts, plain
 from infra.ops.orders.history import read_execution
 from infra.patience import WAIT_SECONDS
 
@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from typing import TypeVar
 
     from infra.ops.deployed_stack import DeployedStack
-    from infra.ops.orders.facts import GatewayPayment, OrderRow
+    from infra.ops.orders.facts import GatewayPayment
     from infra.ops.orders.history import Execution
 
     T = TypeVar("T")
@@ -128,12 +128,12 @@ class Workbench:
             raise ProofFailedError(f"order {order_id} in the table", "no row")
         return canonical_input(stored.order)
 
-    def row(self, order_id: str) -> OrderRow:
+    def row(self, order_id: str) -> dict[str, Any]:
         """The order's row, which must exist."""
-        row = self.facts.order(order_id)
-        if row is None:
+        state = self.facts.order(order_id)
+        if state is None:
             raise ProofFailedError(f"order {order_id} in the table", "no row")
-        return row
+        return plain(state.item)
 
     def free_units(self, sku: str) -> int:
         """Units of the SKU, which must exist, that nobody holds."""
@@ -230,8 +230,8 @@ class Workbench:
 
     def where(self, order_id: str) -> str:
         """The order's status, and each state of its execution with its attempts and its error."""
-        row, execution = self.facts.order(order_id), self.execution(order_id)
-        status = "no row" if row is None else row["status"]
+        state, execution = self.facts.order(order_id), self.execution(order_id)
+        status = "no row" if state is None else state.status
         if execution is None:
             return f"{status} and no execution"
         visits = (
@@ -250,10 +250,10 @@ class Workbench:
         attributes = self.target.sqs.get_queue_attributes(QueueUrl=url, AttributeNames=list(counts))["Attributes"]
         return sum(int(attributes[name]) for name in counts)
 
-    def case(self, order_id: str) -> OrderRow:
+    def case(self, order_id: str) -> dict[str, Any]:
         """Wait until the order's row says that it waits for a person."""
 
-        def waits() -> OrderRow | None:
+        def waits() -> dict[str, Any] | None:
             row = self.row(order_id)
             return row if "esperaDesde" in row else None
 

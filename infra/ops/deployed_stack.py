@@ -12,6 +12,8 @@ import boto3
 from botocore.config import Config
 
 from handlers.common import environment
+from handlers.common.table import Table
+from handlers.order import row
 from handlers.order.status import StepName
 from handlers.saga.executions import arn_of_execution, resumption_name
 from handlers.saga.sagas import EXPRESS, MACHINES
@@ -122,6 +124,11 @@ class DeployedStack:
     def dynamodb(self) -> DynamoDBClient:
         """The tables' client."""
         return self.client("dynamodb")
+
+    @property
+    def orders(self) -> Table:
+        """The orders table."""
+        return Table(self.dynamodb, self.tables["orders"], row.ID)
 
     @cached_property
     def sqs(self) -> SQSClient:

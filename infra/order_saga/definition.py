@@ -5,7 +5,7 @@ from dataclasses import replace
 from typing import Final
 
 import sagaproof as saga
-from handlers.customer_wait.limits import LONGEST_WAIT_SECONDS, TICK_SECONDS
+from handlers.customer_wait.limits import PAY_DEADLINE_SECONDS, TICK_SECONDS
 from handlers.order import errors
 from handlers.order.cases import CASE_MARKS, CaseList
 from handlers.order.gateway import ANSWER_SECONDS, CHARGE_SECONDS, CONNECT_SECONDS, DOUBT_WINDOW_SECONDS
@@ -120,7 +120,7 @@ _CHARGE = Step(
         errors.AguardandoClienteError,
         TICK_SECONDS,
         "tokenDaEspera",
-        deadline=LONGEST_WAIT_SECONDS,
+        deadline=PAY_DEADLINE_SECONDS,
         name=AWAIT_PAYMENT,
         # A Pix is pushed by the customer's bank. If one ever lands on a cancelled payment, the daily audit finds it.
         fenced=False,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, ClassVar, TypeVar, cast
 
 from botocore.exceptions import ClientError
 
@@ -74,6 +74,8 @@ class FakeDynamo:
 
     ``indexes`` has the hash and sort key of each index by name; a page of a query holds ``page`` items.
     """
+
+    watchers: ClassVar[list[Callable[[str, Item], object]]] = []  # told of each item that any of them is left with
 
     def __init__(
         self,
@@ -271,6 +273,8 @@ class FakeDynamo:
         # Every write leaves a new item, so what is noted does not change any more.
         self._table(request)[key] = item
         self.written.append((request["TableName"], item))
+        for watch in self.watchers:
+            watch(request["TableName"], item)
 
     def _table(self, request: dict[str, Any]) -> dict[str, Item]:
         return self.tables[request["TableName"]]

@@ -22,5 +22,5 @@ ORDER: Final = Order(
 )
 CANCELLED: Final = Cancellation(1, ORDER.lines, 1, True, Origin.OWNER, ORDER.created_at, "key", "asked")
 SALE: Final = Sale(
-    {"cancelamentos": {"L": [{"M": CANCELLED.as_item()}]}}, "p-1", ORDER.lines, 1, None, (), None, (CANCELLED,), ()
+    {"cancelamentos": {"L": [{"M": CANCELLED.as_item()}]}}, "p-1", ORDER.lines, 1, None, (), (CANCELLED,), ()
 )

@@ -22,6 +22,7 @@ from handlers.order.shipment import Shipment, ShipmentState
 from handlers.outage.circuits import Circuit, Turn
 from infra.components.steps import STEPS
 from infra.names import step_base
+from infra.ops.deployed_stack import DeployedStack
 from infra.ops.inventory.goods import Goods, receive
 from infra.ops.orders.facts import Facts
 from infra.order_saga.permissions import ALL_ROLES
@@ -44,7 +45,6 @@ if TYPE_CHECKING:
 
     from mypy_boto3_dynamodb import DynamoDBClient
 
-    from infra.ops.deployed_stack import DeployedStack
     from policies.documents import PolicyDocument
 
 
@@ -230,8 +230,7 @@ def test_a_write_that_goes_beyond_its_role_is_refused() -> None:
 
 def test_what_the_commands_read_of_an_order_is_what_people_may_read() -> None:
     recorder = Recorder()
-    target = _Target(recorder.client)
-    Facts(cast("DeployedStack", cast("object", target))).order("p-1")
+    Facts(DeployedStack("prod", PROD.region, PROD.account, lambda _: recorder.client)).order("p-1")
     ((action, request),) = recorder.requests
     call = as_iam_sees(action, request)
     assert allowed_by(ALL_ROLES["support"].policy(PROD), call)
@@ -260,9 +259,3 @@ def test_whoever_takes_goods_in_may_do_so_and_sees_no_order(tmp_path) -> None:
     used = {f"{call.action} on {call.resource}: {attribute}" for call in calls for attribute in named(call)}
     assert set(granted(policy)) <= used | {f"{call.action} on {call.resource}" for call in calls}
     assert "cesta-pedidos" not in str(policy)
-
-
-@dataclass
-class _Target:
-    dynamodb: DynamoDBClient
-    tables: dict[str, str] = field(default_factory=lambda: {"orders": "cesta-pedidos", "stock": "cesta-estoque"})

@@ -37,18 +37,18 @@ def test_another_answer_would_be_found(answers: list[Answer]) -> None:
     assert mismatch(replace(first, printed=[line.replace("proved", "NOT PROVED") for line in first.printed]))
 
 
-def test_the_new_step_takes_six_files_and_the_panel_draws_it(tmp_path: Path) -> None:
+def test_the_new_step_takes_seven_files_and_the_panel_draws_it(tmp_path: Path) -> None:
     written = re.findall(r"^(?:\+\+\+ b/|`)((?!tests/)[\w/.]+)(?:`:)?$", DOCUMENT.read_text(), re.MULTILINE)
-    assert len(set(written)) == 6
+    assert len(set(written)) == 7
     copy_repository(tmp_path)
     list(follow(DOCUMENT, tmp_path, commands=False))
     draw = """
 from infra.ops.panel.app import create_app
-from infra.ops.orders.way import Way
+from infra.ops.orders.way import OrderProgress
 from infra.ops.phrases.words import Words
 from unittest.mock import Mock
 page = create_app(Mock(), Mock()).jinja_env.get_template("saga.html").make_module({"say": Words("pt_BR").say})
-print(page.saga(Way({}), ""))
+print(page.saga(OrderProgress({}), ""))
 """
     drawn = subprocess.check_output([sys.executable, "-c", draw], cwd=tmp_path, text=True)
     steps = re.findall(r">([\w ]+)</text>", drawn)

@@ -11,11 +11,11 @@ from handlers.deciding.decisions import Answer, Choice, Decision, Entry
 from handlers.order.first_release import OLD_GATEWAY
 from handlers.order.orders import ORDER_ID
 from handlers.order.sale import Cancellation, Origin, Sale
+from handlers.order.state import OrderState
 from infra.ops.cases.case_decisions import submit
 from infra.ops.errors import CaseRefusedError, UnknownOrderError
-from infra.ops.orders.cancellations import units_of
-from infra.ops.orders.facts import Facts, sale_of
-from infra.ops.orders.order import Units
+from infra.ops.orders.facts import Facts
+from infra.ops.orders.order import Units, units_of
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
@@ -54,17 +54,16 @@ class Proposal:
         one = self.cancellation
         units = tuple((line.sku, line.quantity) for line in one.lines)
         answer = Answer(Choice.CANCEL, by, why, origin, units=units, restock=one.restock)
-        return submit(
-            stack, answer, "cancel", (Entry(self.sale.order_id, self.sale.version, one.amount_cents),), key=key
-        )
+        entry = Entry(self.sale.order_id, OrderState(self.sale.item).version, one.amount_cents)
+        return submit(stack, answer, "cancel", (entry,), key=key)
 
 
 def read_sale(stack: DeployedStack, order_id: str) -> Sale:
     """Raises `UnknownOrderError`."""
-    row = Facts(stack).order(order_id) if ORDER_ID.fullmatch(order_id) else None
-    if row is None:
+    state = Facts(stack).order(order_id) if ORDER_ID.fullmatch(order_id) else None
+    if state is None:
         raise UnknownOrderError(f"There is no order {order_id} in {stack}. Check the id and the stack (-s).")
-    return sale_of(row)
+    return state.sale
 
 
 def propose(sale: Sale, units: Mapping[str, int], *, restock: bool = False) -> Proposal:

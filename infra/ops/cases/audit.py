@@ -8,6 +8,8 @@ from dataclasses import asdict
 from itertools import product
 from typing import TYPE_CHECKING, TypedDict
 
+from handlers.common.table import optional_text, text
+from handlers.order import row
 from handlers.order.ledger import ChargeState
 from handlers.order.status import Status
 from handlers.reconciliation.audit import AUDIT_SOURCE, Position
@@ -60,23 +62,13 @@ def gateways_in_use(stack: DeployedStack) -> dict[str, int]:
     """How many orders still need each gateway: to capture, to cancel, to refund, or to look at a refund again."""
     facts, needed = Facts(stack), Counter[str]()
     for order_id in _unfinished(stack):
-        charge = (facts.order(order_id) or {}).get("cobranca", {})
-        if charge.get("estado") in {ChargeState.INICIADA, ChargeState.APROVADA}:
-            needed[charge["gateway"]] += 1
+        state = facts.order(order_id)
+        if state and optional_text(state.item, row.Charge.STATE) in {ChargeState.INICIADA, ChargeState.APROVADA}:
+            needed[text(state.item, row.Charge.GATEWAY)] += 1
     return dict(needed)
 
 
 def _unfinished(stack: DeployedStack) -> Iterator[str]:
     """Ids of the orders that the reconciler still looks at."""
     for index, status in product(OrderIndex, Status):
-        pages = stack.dynamodb.get_paginator("query").paginate(
-            TableName=stack.tables["orders"],
-            IndexName=index,
-            KeyConditionExpression="#s = :s",
-            ProjectionExpression="#p",
-            ExpressionAttributeNames={"#s": "status", "#p": "pedidoId"},
-            ExpressionAttributeValues={":s": {"S": status}},
-        )
-        for page in pages:
-            for item in page["Items"]:
-                yield item["pedidoId"].get("S", "")
+        yield from stack.orders.find_keys(index, row.STATUS.equals(status))

@@ -7,14 +7,14 @@ from datetime import datetime
 from typing import TYPE_CHECKING, Final
 
 from handlers.common.json_text import json_object
+from handlers.common.table import optional_text, text
 from handlers.deciding.cancellations import CAUSES
 from handlers.deciding.decisions import Choice
-from handlers.order.cases import CaseList
+from handlers.order import row
 from handlers.order.errors import CobrancaIndefinidaError, GatewayIndisponivelError
 from handlers.order.status import Status
 from handlers.reconciliation.rows import CaseReason
 from infra.ops.errors import CaseRefusedError
-from infra.ops.orders.facts import sale_of
 from infra.ops.orders.money import money_of, open_at_old_gateway
 from infra.ops.orders.order import Pending, open_items
 from infra.ops.phrases.words import clean
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
     from handlers.deciding.decisions import Answer
-    from infra.ops.orders.facts import OrderRow
+    from handlers.order.state import OrderState
     from infra.ops.orders.money import Money
     from infra.ops.orders.order import Order
 
@@ -85,27 +85,25 @@ class Case:
         return self.money.amount - self.money.refunded if Pending.CHARGE in self.open else self.money.unpaid
 
 
-def case_from(row: OrderRow, units: int) -> Case:
-    """The case in a row. ``units`` are reserved for the order."""
-    status, money = Status(row["status"]), money_of(row)
-    seen = row.get("esperaDesde", row["atualizadoEm"])
-    error = row["causa"] if "esperaDesde" in row else CaseReason.EXECUTION_DIED.value
-    closed = row.get("lista") == CaseList.LEFT_OPEN
-    cause = AT_THE_OLD_GATEWAY if open_at_old_gateway(row) else _cause(status, money, error)
-    cause = CAUSES.get(error, cause)
+def case_from(state: OrderState, units: int) -> Case:
+    """The order's case. ``units`` are reserved for it."""
+    item, status, money = state.item, state.status, money_of(state)
+    seen = state.asked_at or text(item, row.UPDATED_AT)
+    error = text(item, row.CAUSE) if state.is_case else CaseReason.EXECUTION_DIED.value
+    cause = AT_THE_OLD_GATEWAY if open_at_old_gateway(state) else _cause(status, money, error)
     return Case(
-        order=row["pedidoId"],
+        order=state.order_id,
         status=status,
-        cause=LEFT_OPEN if closed else cause,
-        since=datetime.fromisoformat(seen if closed else row.get("caso", {}).get("abertoEm", seen)),
+        cause=LEFT_OPEN if state.left_open else CAUSES.get(error, cause),
+        since=datetime.fromisoformat(seen if state.left_open else optional_text(item, row.Case.OPENED_AT) or seen),
         seen=seen,
         asking=error not in _REASONS,
         money=money,
         units=units,
-        owed=sale_of(row).owed_cents if "cancelamentos" in row else 0,
-        by=clean(row.get("responsavel", "")),
-        why=clean(row.get("justificativa", "")),
-        settled=clean(json_object(row.get("acerto")).get("justificativa", "")),
+        owed=state.sale.owed_cents if state.sale_cause else 0,
+        by=clean(optional_text(item, row.DECIDED_BY) or ""),
+        why=clean(optional_text(item, row.DECIDED_WHY) or ""),
+        settled=clean(json_object(optional_text(item, row.SETTLEMENT)).get("justificativa", "")),
     )
 
 
@@ -123,11 +121,11 @@ def _cause(status: Status, money: Money, error: str) -> str:
 
 def case_of(order: Order) -> Case:
     """The order's case. Raises `CaseRefusedError` if there is nothing to decide."""
-    if order.status is Status.RECEBIDO and order.last is None and not order.expired:  # it is only in the queue
+    if order.status is Status.RECEBIDO and order.last is None and not order.history_gone:  # it is only in the queue
         raise CaseRefusedError("working", order.order_id)
-    if not order.waiting and order.row.get("lista") != CaseList.LEFT_OPEN:
+    if not order.waiting and not order.state.left_open:
         raise CaseRefusedError("working" if order.running else "over", order.order_id)
-    return case_from(order.row, order.units if order.holds_stock else 0)
+    return case_from(order.state, order.units if order.holds_stock else 0)
 
 
 # --- What may be decided ---------------------------------------------------------------------------------------------

@@ -14,8 +14,7 @@ from botocore.exceptions import BotoCoreError, ClientError
 
 from handlers.common import host
 from handlers.common.clock import iso
-from handlers.common.table import text
-from handlers.deciding.decisions import DECISIONS_INDEX, ENDED, MOST_ORDERS, Decision, Decisions, Entry
+from handlers.deciding.decisions import MOST_ORDERS, Decision, Decisions, Entry
 from infra.ops.cases.case import case_of, check
 from infra.ops.errors import CaseRefusedError
 from infra.ops.orders.order import read_order
@@ -108,17 +107,7 @@ def open_decisions(stack: DeployedStack) -> list[Decision]:
 
 def recent_decisions(stack: DeployedStack) -> list[Decision]:
     """The last ones that have ended, newest first."""
-    page = stack.dynamodb.query(
-        TableName=stack.tables["decisions"],
-        IndexName=DECISIONS_INDEX,
-        KeyConditionExpression="#situacao = :ended",
-        ProjectionExpression="#decisaoId",
-        ExpressionAttributeNames={"#situacao": "situacao", "#decisaoId": "decisaoId"},
-        ExpressionAttributeValues={":ended": {"S": ENDED}},
-        ScanIndexForward=False,
-        Limit=_RECENT,
-    )
-    return _read(stack, (text(item, "decisaoId") for item in page["Items"]))
+    return _read(stack, decisions(stack).ended(_RECENT))
 
 
 def _read(stack: DeployedStack, ids: Iterable[str]) -> list[Decision]:

@@ -1,4 +1,4 @@
-"""Every case, by cause. It takes a few queries, however many there are."""
+"""Every case, by cause. It takes a few queries, and one read for each hundred that the index cannot explain."""
 
 from __future__ import annotations
 
@@ -6,20 +6,22 @@ from collections import defaultdict
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from handlers.order.cases import CASES_INDEX, CaseList, SaleCause
+from handlers.common.table import Item, Projection, UnreadAttributeError, optional_text, text
+from handlers.order import row
+from handlers.order.cases import CASES_INDEX, CaseList
+from handlers.order.state import OrderState
 from infra.ops.cases.case import case_from
 from infra.ops.cases.case_decisions import open_decisions
-from infra.ops.orders.facts import Facts, plain
-from policies.people import CASE_ATTRIBUTES
+from infra.ops.orders.facts import Facts
+from policies.people import CASE_ATTRIBUTES, LISTED_ATTRIBUTES
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Iterator, Mapping
     from datetime import datetime
 
     from handlers.deciding.decisions import Decision
     from infra.ops.cases.case import Case
     from infra.ops.deployed_stack import DeployedStack
-    from infra.ops.orders.facts import OrderRow
 
 
 @dataclass(frozen=True)
@@ -63,11 +65,12 @@ def read_cases(stack: DeployedStack) -> Cases:
     """The cases as the index has them. It may lag by a moment: the decider looks at each row again."""
     decisions = open_decisions(stack)
     decided = {(entry.order_id, entry.seen) for decision in decisions for entry in decision.to_do}
-    rows = {name: [*_rows(stack, name)] for name in CaseList}
-    reserved = Facts(stack).reserved() if any(rows.values()) else {}
+    entries = {name: [*stack.orders.find(CASES_INDEX, row.LIST.equals(name), CASE_ATTRIBUTES)] for name in CaseList}
+    reserved = Facts(stack).reserved() if any(entries.values()) else {}
+    units = {order_id: sum(by_sku.values()) for order_id, by_sku in reserved.items()}
 
     def listed(name: CaseList) -> list[Case]:
-        cases = (case_from(row, sum(reserved.get(row["pedidoId"], {}).values())) for row in rows[name])
+        cases = cases_in(stack, entries[name], units)
         return sorted((case for case in cases if (case.order, case.seen) not in decided), key=lambda case: case.since)
 
     by_cause: defaultdict[str, list[Case]] = defaultdict(list)
@@ -77,18 +80,19 @@ def read_cases(stack: DeployedStack) -> Cases:
     return Cases(groups, listed(CaseList.LEFT_OPEN), decisions)
 
 
-def _rows(stack: DeployedStack, name: CaseList) -> Iterator[OrderRow]:
-    names = {f"#{attribute}": attribute for attribute in CASE_ATTRIBUTES}
-    pages = stack.dynamodb.get_paginator("query").paginate(
-        TableName=stack.tables["orders"],
-        IndexName=CASES_INDEX,
-        KeyConditionExpression="#lista = :lista",
-        ProjectionExpression=", ".join(names),
-        ExpressionAttributeNames=names,
-        ExpressionAttributeValues={":lista": {"S": name.value}},
-    )
-    for row in (plain(item) for page in pages for item in page["Items"]):
-        # The index does not project cancellations, and an index cannot change.
-        whole = Facts(stack).order(row["pedidoId"]) if row.get("causa") in set(SaleCause) else row
-        if whole is not None and whole.get("lista") == name:
-            yield whole
+def cases_in(stack: DeployedStack, entries: list[Item], units: Mapping[str, int]) -> Iterator[Case]:
+    """An index cannot gain attributes. Where a case needs one that the index lacks, its row is read too."""
+    incomplete: dict[str, Item] = {}
+    for entry in entries:
+        order_id = text(entry, row.ID)
+        try:
+            yield case_from(OrderState(entry), units.get(order_id, 0))
+        except UnreadAttributeError:
+            incomplete[order_id] = entry
+    for order_id, item in stack.orders.read_many(incomplete, LISTED_ATTRIBUTES).items():
+        entry = incomplete[order_id]
+        if optional_text(item, row.LIST) == text(entry, row.LIST):
+            # The row is newer. The entry adds only what people may not read in a batch: who decided, and why.
+            added = {name: value for name, value in entry.items() if name not in LISTED_ATTRIBUTES}
+            both = Projection({**added, **item}, (*CASE_ATTRIBUTES, *LISTED_ATTRIBUTES))
+            yield case_from(OrderState(both), units.get(order_id, 0))

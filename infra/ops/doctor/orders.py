@@ -8,8 +8,11 @@ from itertools import chain
 from typing import TYPE_CHECKING, Any, Final
 
 from handlers.common import host
+from handlers.common.table import optional_integer, optional_text
+from handlers.order import row
 from handlers.order.errors import PagamentoExpiradoError
 from handlers.order.gateway import Refusal
+from handlers.order.state import OrderState
 from handlers.order.status import Status
 from handlers.payments.gateways import kind_of
 from infra.ops.doctor import causes
@@ -25,7 +28,6 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
     from infra.ops.doctor.keys import KeyCheck
-    from infra.ops.orders.facts import OrderRow
     from infra.ops.orders.history import Execution
 
 ORDER_SECONDS: Final = 60
@@ -74,9 +76,9 @@ class _Buyer:
             return self._api_failure(check, "POST", reply)
         order_id = reply.body["pedidoId"]
         execution = self._follow(order_id)
-        row = self._row(order_id)
-        if execution is None and not _sold_by_express(row):
-            what = "was neither finished by Express nor handed over" if "expressoEm" in row else "has not started"
+        state = self._state(order_id)
+        if execution is None and not _sold_by_express(state):
+            what = "was neither finished by Express nor handed over" if state.express_at else "has not started"
             return self._failure(check, order_id, what)
         if execution is not None and execution.status == "RUNNING":
             return self._failure(check, order_id, "has not finished")
@@ -86,7 +88,7 @@ class _Buyer:
         if wrong := self._differences(order_id, execution, reply, sells=sells):
             return self._failure(check, order_id, f"ended with {wrong}")
         if sells and execution is not None and self.target.express:
-            return self._left_the_lane(check, order_id, entered="expressoEm" in row)
+            return self._left_the_lane(check, order_id, entered=state.express_at is not None)
         outcome = "confirmed and captured" if sells else "declined, and its stock released"
         lane = " in the Express lane" if execution is None else ""
         return Finding(check, Result.PASSED, f"order {order_id} was {outcome}{lane}")
@@ -165,7 +167,7 @@ class _Buyer:
         execution = None
         for _ in _polls(ORDER_SECONDS):
             execution = self._execution(order_id)
-            if execution.status != "RUNNING" if execution else _sold_by_express(self._row(order_id)):
+            if execution.status != "RUNNING" if execution else _sold_by_express(self._state(order_id)):
                 break
             if any(cause.final for cause in causes.of_order(self.target, order_id, execution, self.since)):
                 break
@@ -174,13 +176,13 @@ class _Buyer:
     def _execution(self, order_id: str) -> Execution | None:
         return read_execution(self.target.stack, self.target.stack.execution_arn(order_id))
 
-    def _row(self, order_id: str) -> OrderRow:
-        return Facts(self.target.stack).order(order_id) or {}
+    def _state(self, order_id: str) -> OrderState:
+        return Facts(self.target.stack).order(order_id) or OrderState({})
 
     def _differences(self, order_id: str, execution: Execution | None, reply: Reply, *, sells: bool) -> str:
         """The first thing that is not as it should be; empty if there is none."""
         facts = Facts(self.target.stack)
-        charge = self._row(order_id).get("cobranca", {})
+        captured = optional_integer(self._state(order_id).item, row.Charge.CAPTURED) or 0
         product, reservation = facts.product(self.sku), facts.reservation(order_id)
         # An unknown token is called a decline too, but no bank was asked.
         declined = reply.body["motivoRecusa"] not in (None, Refusal.EXPIRED_TOKEN)
@@ -188,31 +190,31 @@ class _Buyer:
             ("status", reply.body["status"], Status.CONFIRMADO if sells else Status.FALHOU_COMPENSADO),
             ("execution", execution.status if execution else "SUCCEEDED", "SUCCEEDED"),
             ("declined by the bank", declined, not sells),
-            ("centavos captured", charge.get("capturadoCentavos", 0), PRICE_CENTS if sells else 0),
+            ("centavos captured", captured, PRICE_CENTS if sells else 0),
             ("units in stock", product and product.balance, UNITS - 1),
             ("reservation active", reservation and reservation.is_active, False),
         )
         return next((f"{name}: {found}, expected {wanted}" for name, found, wanted in compared if found != wanted), "")
 
     def _failure(self, check: str, order_id: str, what: str) -> Finding:
-        execution, row = None, self._row(order_id)
+        execution, state = None, self._state(order_id)
         details: list[str] = []
         for _ in _polls(LOG_SECONDS):
             execution = self._execution(order_id)
             found = causes.of_order(self.target, order_id, execution, self.since)
-            if execution is None and "expressoEm" in row:
+            if execution is None and state.express_at:
                 found = chain(found, causes.of_express(self.target, order_id, self.since))
             if details := [cause.text for cause in found]:
                 break
         if not details:
-            row = self._row(order_id)
-            details = [row["detalhe"]] if "detalhe" in row else []
+            state = self._state(order_id)
+            details = [detail] if (detail := optional_text(state.item, row.DETAIL)) else []
         step = f"{self.target.command(f'cesta order {order_id}')} shows how it ends, and whether it needs a decision"
         if any("denied" in detail.lower() for detail in details):
             step = f"restore that permission (see the checks `roles`, `boundary` and `key-policy`). {step}"
         elif any("HTTP 4" in detail or "rejected" in detail for detail in details):
             step = f"find the request in the gateway's log, and correct the adapter or the account. {step}"
-        elif execution is None and "expressoEm" in row:
+        elif execution is None and state.express_at:
             step = f"see the check `roles`, and docs/runbook.md#expressa-falhou. {step}"
         elif execution is None:
             step = f"see that the trigger of {self.target.stack.names.starter_function} is enabled. {step}"
@@ -236,8 +238,8 @@ class _Buyer:
         return Finding(check, Result.FAILED, f"the API answered {reply.status} to {method}", step, details or [said])
 
 
-def _sold_by_express(row: OrderRow) -> bool:
-    return "expressoEm" in row and row["status"] == Status.CONFIRMADO and "pendenteDesde" not in row
+def _sold_by_express(state: OrderState) -> bool:
+    return state.express_at is not None and state.status is Status.CONFIRMADO and not state.pending
 
 
 def _polls(seconds: float) -> Iterator[None]:

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 import json
 from dataclasses import dataclass, field
-from itertools import chain, islice
+from itertools import islice
 from typing import TYPE_CHECKING, Any, Final
 
 from handlers.common import host
 from handlers.common.clock import iso
 from handlers.common.json_text import json_object
-from handlers.common.table import Table
 from handlers.events.relay import MOST_ORDERS
+from handlers.order import row
 from handlers.order.status import Status
 from infra.names import TIME_INDEX
 from infra.ops.errors import OpsError, UnknownOrderError
@@ -78,12 +78,12 @@ def _dead_letters(stack: DeployedStack, url: str) -> dict[str, str]:
 
 
 def _placed(stack: DeployedStack, days: int | None) -> Iterator[str]:
-    orders, now = Table(stack.dynamodb, stack.tables["orders"], "pedidoId"), host.now()
-    since = "" if days is None else iso(max(now - days * 24 * 3600, 0))
-    return chain.from_iterable(
-        orders.keys_until(TIME_INDEX, partition=("status", status), until=("criadoEm", iso(now)), since=since)
-        for status in Status
-    )
+    now = host.now()
+    since = iso(0 if days is None else max(now - days * 24 * 3600, 0))
+    for status in Status:
+        yield from stack.orders.find_keys(
+            TIME_INDEX, row.STATUS.equals(status) & row.CREATED_AT.between(since, iso(now))
+        )
 
 
 def _publish(

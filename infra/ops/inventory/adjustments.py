@@ -8,11 +8,13 @@ from typing import TYPE_CHECKING, Final
 
 from handlers.common import host
 from handlers.common.clock import iso
-from handlers.common.table import integer, n, optional_text, s
+from handlers.common.expressions import Attribute
+from handlers.common.table import integer, optional_text, text
 from handlers.common.transaction import attempts, write_together
+from handlers.stock.balances import BALANCE, SKU
 from handlers.stock.reservations import Reservations, ReservationState
 from infra.ops.errors import OpsError
-from infra.ops.inventory.receipts import movements_table, stock_table, unchanged
+from infra.ops.inventory.receipts import MOVEMENT_ID, movements_table, stock_table
 from infra.ops.orders.facts import Facts, plain
 from infra.ops.phrases.words import clean
 
@@ -22,6 +24,7 @@ if TYPE_CHECKING:
     from handlers.common.table import Item
     from infra.ops.deployed_stack import DeployedStack
 
+_LAST_ADJUSTMENT: Final = Attribute("ultimoAjuste")
 _PAUSE_SECONDS: Final = 0.25
 _QUIET_READS: Final = 5
 """A second without a change: the index of active reservations follows its table within a fraction of one."""
@@ -85,7 +88,7 @@ def adjust(stack: DeployedStack, request: Request, *, dry_run: bool = False) -> 
         id=request.id,
         sku=sku,
         units=request.units,
-        free_before=integer(product, "saldo"),
+        free_before=integer(product, BALANCE),
         at=iso(host.now()),
         by=clean(request.by) if request.by else login,
         login=login,
@@ -111,25 +114,20 @@ def _write(stack: DeployedStack, made: Adjustment, product: Item, *, dry_run: bo
                 f"Nothing was changed: {made.sku} has {free} free units, so {-made.units} cannot be taken off. "
                 "Reserved units belong to their orders; `cesta stock list SKU` shows them."
             )
-        made = replace(made, previous=optional_text(product, "ultimoAjuste"))
+        made = replace(made, previous=optional_text(product, _LAST_ADJUSTMENT))
         if dry_run:
             return made
-        condition, values = unchanged(product, ("ultimoAjuste",))
-        change = stock_table(stack).change(
-            made.sku,
-            update="SET #saldo = #saldo + :unidades, #ultimoAjuste = :id",
-            condition=f"#saldo >= :minimo AND {condition}",
-            values={**values, ":unidades": n(made.units), ":minimo": n(min(free, -made.units)), ":id": s(made.id)},
-        )
+        when = BALANCE.at_least(min(free, -made.units)) & _LAST_ADJUSTMENT.as_in(product)
+        change = stock_table(stack).change(made.sku, BALANCE.add(made.units), _LAST_ADJUSTMENT.set(made.id), when=when)
         if write_together(stack.dynamodb, [change, movements_table(stack).insertion(_item(made))]) is None:
             return made
         if recorded := _recorded(stack, made.sku, made.id):
             return recorded
         product = _product(stack, made.sku)
-        free = integer(product, "saldo")
+        free = integer(product, BALANCE)
         if made.count is None:
             made = replace(made, free_before=free)
-        elif optional_text(product, "ultimoAjuste") != made.previous:
+        elif optional_text(product, _LAST_ADJUSTMENT) != made.previous:
             raise _moving(made.sku)
     raise OpsError(f"Nothing was changed: others changed {made.sku} at each attempt. Run the command again.")
 
@@ -144,7 +142,7 @@ def _on_hand(stack: DeployedStack, sku: str) -> tuple[int, int]:
     held: dict[str, int] = {}
     reads: list[tuple[int, dict[str, int]]] = []
     for _ in range(_MOST_READS):
-        free = integer(_product(stack, sku), "saldo")
+        free = integer(_product(stack, sku), BALANCE)
         listed = {order for order, units in Facts(stack).reserved().items() if sku in units}
         found = {order: reservations.read(order) for order in sorted({*listed, *held})}
         held = {
@@ -173,10 +171,10 @@ def history(stack: DeployedStack, sku: str | None = None) -> list[Adjustment]:
     """The adjustments of one product or of all, the newest first."""
     if sku is None:
         pages = stack.dynamodb.get_paginator("scan").paginate(TableName=stack.tables["stock"])
-        products = [plain(item) for page in pages for item in page["Items"] if "ultimoAjuste" in item]
+        products = [item for page in pages for item in page["Items"] if _LAST_ADJUSTMENT in item]
     else:
-        products = [plain(_product(stack, sku))]
-    found = (one for product in products for one in _chain(stack, product["sku"], product.get("ultimoAjuste")))
+        products = [_product(stack, sku)]
+    found = (one for item in products for one in _chain(stack, text(item, SKU), optional_text(item, _LAST_ADJUSTMENT)))
     return sorted(found, key=lambda one: one.at, reverse=True)
 
 
@@ -187,7 +185,7 @@ def _chain(stack: DeployedStack, sku: str, last: str | None) -> Iterator[Adjustm
 
 
 def _product(stack: DeployedStack, sku: str) -> Item:
-    item = stock_table(stack).read(sku, ("saldo", "ultimoAjuste"))
+    item = stock_table(stack).read(sku, (BALANCE, _LAST_ADJUSTMENT))
     if item is None:
         raise OpsError(f"There is no SKU {sku} in {stack}. Check the code and the stack (-s).")
     return item
@@ -197,10 +195,9 @@ def _key(sku: str, adjustment_id: str) -> str:
     return f"ajuste#{adjustment_id.replace('#', '%23')}#{sku}"
 
 
-def _item(made: Adjustment) -> Item:
+def _item(made: Adjustment) -> dict[str, str | int | None]:
     values = {attribute: getattr(made, name) for name, attribute in _ATTRIBUTES.items()}
-    values["movimentoId"] = _key(made.sku, made.id)
-    return {name: n(one) if isinstance(one, int) else s(one) for name, one in values.items() if one is not None}
+    return {**values, MOVEMENT_ID: _key(made.sku, made.id)}
 
 
 def _recorded(stack: DeployedStack, sku: str, adjustment_id: str) -> Adjustment | None:

@@ -16,8 +16,10 @@ from botocore.exceptions import ClientError
 
 from handlers.common import host
 from handlers.common.aws import error_code
-from handlers.common.table import Table, n, optional_integer, optional_text, s, text
+from handlers.common.expressions import Attribute
+from handlers.common.table import Table, optional_integer, optional_text, text
 from handlers.common.transaction import write_together
+from handlers.stock.balances import BALANCE, FORMER_PRICE, PRICE, PRICE_SINCE, SKU
 from infra.ops.inventory.values import without_zeros
 
 if TYPE_CHECKING:
@@ -32,7 +34,10 @@ if TYPE_CHECKING:
 _IN_THE_ITEM: Final = 8
 """So many receipts keep a product under 1 KB, which is one write unit."""
 _ONE_OFF: Final = "avulsa#"
-_GUARDED: Final = ("precoCentavos", "ultimaEntrega", "entregas")
+_LAST_DELIVERY: Final = Attribute("ultimaEntrega")
+_RECEIPTS: Final = Attribute("entregas")
+MOVEMENT_ID: Final = Attribute("movimentoId")
+_RECEIPT: Final = Attribute("recibo")  # in the movements table
 
 
 class Receipt(NamedTuple):
@@ -66,18 +71,12 @@ def is_one_off(name: str) -> bool:
 
 def stock_table(stack: DeployedStack) -> Table:
     """The products."""
-    return Table(stack.dynamodb, stack.tables["stock"], "sku")
+    return Table(stack.dynamodb, stack.tables["stock"], SKU)
 
 
 def movements_table(stack: DeployedStack) -> Table:
     """Adjustments and older receipts."""
-    return Table(stack.dynamodb, stack.tables["movements"], "movimentoId")
-
-
-def unchanged(item: Item, names: Sequence[str]) -> tuple[str, Item]:
-    """The condition that these attributes are still as in ``item``, and its values."""
-    parts = (f"#{name} = :was_{name}" if name in item else f"attribute_not_exists(#{name})" for name in names)
-    return " AND ".join(parts), {f":was_{name}": item[name] for name in names if name in item}
+    return Table(stack.dynamodb, stack.tables["movements"], MOVEMENT_ID)
 
 
 @dataclass(frozen=True)
@@ -91,18 +90,20 @@ class StoredProduct:
     @classmethod
     def read(cls, stack: DeployedStack, sku: str) -> StoredProduct:
         """As it is now."""
-        return cls(stack, sku, stock_table(stack).read(sku, ("saldo", "precoAnteriorCentavos", *_GUARDED)) or {})
+        return cls(
+            stack, sku, stock_table(stack).read(sku, (BALANCE, FORMER_PRICE, PRICE, _LAST_DELIVERY, _RECEIPTS)) or {}
+        )
 
     @property
     def price(self) -> int | None:
         """In centavos."""
-        return optional_integer(self.item, "precoCentavos")
+        return optional_integer(self.item, PRICE)
 
     @cached_property
     def receipts(self) -> Mapping[str, Receipt]:
         """Those in the item, the oldest first, by the digest of the delivery's name."""
-        found = {key: Receipt(*one) for key, one in json.loads(optional_text(self.item, "entregas") or "{}").items()}
-        if last := optional_text(self.item, "ultimaEntrega"):
+        found = {key: Receipt(*one) for key, one in json.loads(optional_text(self.item, _RECEIPTS) or "{}").items()}
+        if last := optional_text(self.item, _LAST_DELIVERY):
             found.setdefault(name_of(last), Receipt(legacy=not is_one_off(last)))
         return found
 
@@ -111,8 +112,8 @@ class StoredProduct:
         key = name_of(delivery)
         if key in self.receipts or len(self.receipts) < _IN_THE_ITEM:
             return self.receipts.get(key)
-        item = movements_table(self.stack).read(self._archive_key(key), ("recibo",))
-        return None if item is None else Receipt(*json.loads(text(item, "recibo")))
+        item = movements_table(self.stack).read(self._archive_key(key), (_RECEIPT,))
+        return None if item is None else Receipt(*json.loads(text(item, _RECEIPT)))
 
     def write(self, units: int, price: int | None, names: Sequence[str], receipt: Receipt, now: str) -> bool:
         """Add units, set the price, and keep the receipt under each name. False if somebody else was first."""
@@ -122,24 +123,23 @@ class StoredProduct:
         # Legacy receipts stay: they are looked for under many names.
         leaving = [key for key, one in older.items() if not one.legacy][: max(0, len(older | new) - _IN_THE_ITEM)]
         archiving = [self._archiving(key, older.pop(key)) for key in leaving]
-        sets = {"entregas": s(json.dumps(older | new, separators=(",", ":")))} if older or new else {}
+        changes = [BALANCE.add(units, start=0)]
+        if older or new:
+            changes.append(_RECEIPTS.set(json.dumps(older | new, separators=(",", ":"))))
         if names:
-            sets["ultimaEntrega"] = s(names[0])
+            changes.append(_LAST_DELIVERY.set(names[0]))
         if price is not None and price != self.price:
-            sets |= {"precoCentavos": n(price), "precoDesde": s(now)}
+            changes += PRICE.set(price), PRICE_SINCE.set(now)
             if self.price is not None:
                 # Orders made with the old price in the last 15 minutes are still good.
-                sets["precoAnteriorCentavos"] = n(self.price)
+                changes.append(FORMER_PRICE.set(self.price))
         # It also refuses a repetition by the SDK, if the answer to the first request was lost.
-        condition, values = unchanged(self.item, _GUARDED)
-        values = {**values, ":zero": n(0), ":unidades": n(units), **{f":{name}": one for name, one in sets.items()}}
-        update = "SET #saldo = if_not_exists(#saldo, :zero) + :unidades" + "".join(f", #{one} = :{one}" for one in sets)
+        as_read = PRICE.as_in(self.item) & _LAST_DELIVERY.as_in(self.item) & _RECEIPTS.as_in(self.item)
         table = stock_table(self.stack)
         if archiving:
-            change = table.change(self.sku, update=update, condition=condition, values=values)
-            return write_together(table.client, [change, *archiving]) is None
+            return write_together(table.client, [table.change(self.sku, *changes, when=as_read), *archiving]) is None
         try:
-            return table.update(self.sku, update=update, condition=condition, values=values)
+            return table.write(self.sku, *changes, when=as_read)
         except ClientError as error:
             # It met an order that buys the same product just now.
             if error_code(error) != "TransactionConflictException":
@@ -151,9 +151,5 @@ class StoredProduct:
 
     def _archiving(self, key: str, receipt: Receipt) -> TransactWriteItemTypeDef:
         # It may be there already: a corrected price brings a receipt back into the item.
-        return movements_table(self.stack).change(
-            self._archive_key(key),
-            update="SET #recibo = :recibo",
-            condition="attribute_not_exists(#movimentoId) OR attribute_exists(#recibo)",
-            values={":recibo": s(json.dumps(receipt))},
-        )
+        when = MOVEMENT_ID.absent | _RECEIPT.exists
+        return movements_table(self.stack).change(self._archive_key(key), _RECEIPT.set(json.dumps(receipt)), when=when)

@@ -9,6 +9,9 @@ from typing import TYPE_CHECKING, Final
 from botocore.exceptions import ClientError
 
 from handlers.common.aws import error_code
+from handlers.common.table import text
+from handlers.order import row
+from handlers.order.basket import lines_from
 from handlers.order.status import FINAL
 from infra.ops.errors import OpsError
 from infra.ops.orders.facts import Facts
@@ -16,8 +19,9 @@ from infra.ops.orders.facts import Facts
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
+    from handlers.order.state import OrderState
     from infra.ops.deployed_stack import DeployedStack
-    from infra.ops.orders.facts import OrderRow, Product
+    from infra.ops.orders.facts import Product
 
 _SHOWN: Final = 50
 """How many orders are read. Each takes a request, and hundreds may hold a product on sale."""
@@ -97,12 +101,12 @@ def _view(product: Product, reserved: int) -> ProductView:
     return ProductView(product.sku, product.balance, reserved, product.price_cents, product.price_since)
 
 
-def _holder(order_id: str, sku: str, units: Mapping[str, int], order: OrderRow | None) -> Holder:
+def _holder(order_id: str, sku: str, units: Mapping[str, int], order: OrderState | None) -> Holder:
     if order is None:
         return Holder(order_id, units[sku], None, None, "no_such_order")
     warning = None
-    if units != {line["sku"]: line["quantidade"] for line in order["itens"]}:
+    if units != {line.sku: line.quantity for line in lines_from(order.item)}:
         warning = "wrong_quantity"
-    elif order["status"] in FINAL and "pendenteDesde" not in order:
+    elif order.status in FINAL and not order.pending:
         warning = "order_is_over"
-    return Holder(order_id, units[sku], order["status"], order["criadoEm"], warning)
+    return Holder(order_id, units[sku], order.status, text(order.item, row.CREATED_AT), warning)

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 
 from handlers.order.cases import CASES_INDEX
 from handlers.order.waiting import GatewayList
-from infra.ops.listing.glance import total_amount
-from infra.ops.listing.shelves import Shelf, oldest
+from infra.ops.listing.items import total_amount
+from infra.ops.listing.partitions import IndexPartition, oldest
 from infra.ops.phrases.words import Words
 
 if TYPE_CHECKING:
@@ -29,7 +29,7 @@ class WaitingOrders:
 
 def waiting_for_gateway(stack: DeployedStack, most: int = 10_000) -> WaitingOrders | None:
     """None if no order waits. The index has no amounts, so each row is read, up to ``most`` of each kind."""
-    found = {mark: oldest(stack, Shelf(CASES_INDEX, mark.value), most) for mark in GatewayList}
+    found = {mark: oldest(stack, IndexPartition(CASES_INDEX, mark.value), most) for mark in GatewayList}
     accepted = {entry.order_id: entry.at for listing in found.values() for entry in listing.entries}
     if not accepted:
         return None

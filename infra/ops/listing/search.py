@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING, Final
 from handlers.order.listing import customer_code
 from handlers.order.orders import ORDER_ID
 from infra.names import CUSTOMER_INDEX
-from infra.ops.listing.glance import glances
-from infra.ops.listing.shelves import ALWAYS, TABS, Entry, Listing, Shelf, Span, newest
+from infra.ops.listing.items import list_items
+from infra.ops.listing.partitions import ALWAYS, TABS, Entry, IndexPartition, Listing, Span, newest
 
 if TYPE_CHECKING:
     from infra.ops.deployed_stack import DeployedStack
@@ -29,13 +29,17 @@ def search(stack: DeployedStack, typed: str, span: Span, most: int) -> Listing:
         return Listing(())
     if named := _named(stack, text) or _named(stack, text.lower(), text.upper(), *_with_prefixes(stack, text)):
         return Listing(named)
-    shelves = [Shelf(CUSTOMER_INDEX, code) for code in (text.lower(), customer_code(text))]
-    bought = newest(stack, shelves, span, most)
-    return bought if bought.entries else newest(stack, [shelf.with_words(words) for shelf in TABS["all"]], span, most)
+    partitions = [IndexPartition(CUSTOMER_INDEX, code) for code in (text.lower(), customer_code(text))]
+    bought = newest(stack, partitions, span, most)
+    return (
+        bought
+        if bought.entries
+        else newest(stack, [partition.with_words(words) for partition in TABS["all"]], span, most)
+    )
 
 
 def _named(stack: DeployedStack, *ids: str) -> tuple[Entry, ...]:
-    return tuple(Entry("", one.order) for one in glances(stack, [*filter(ORDER_ID.fullmatch, ids)]))
+    return tuple(Entry("", one.order) for one in list_items(stack, [*filter(ORDER_ID.fullmatch, ids)]))
 
 
 def _with_prefixes(stack: DeployedStack, number: str) -> list[str]:

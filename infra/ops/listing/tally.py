@@ -1,4 +1,4 @@
-"""How many orders a shelf has. DynamoDB counts by reading, so a big shelf is counted in parts that are remembered."""
+"""How many orders a partition has. DynamoDB counts by reading, so a big one is counted in parts that are remembered."""
 
 from __future__ import annotations
 
@@ -6,11 +6,11 @@ from collections import deque
 from threading import Lock
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from infra.ops.listing.shelves import Span
+from infra.ops.listing.partitions import Span
 
 if TYPE_CHECKING:
     from infra.ops.deployed_stack import DeployedStack
-    from infra.ops.listing.shelves import Shelf
+    from infra.ops.listing.partitions import IndexPartition
 
 _PART: Final = 5_000
 _NEW_PARTS: Final = 3
@@ -26,10 +26,10 @@ class Count(NamedTuple):
 
 
 class Tally:
-    """Each look counts the newest orders, and one older part again: orders change their shelf, some of them late."""
+    """Each look counts the newest orders, and one older part again: orders change partition, some of them late."""
 
-    def __init__(self, stack: DeployedStack, shelf: Shelf, span: Span, part: int = _PART) -> None:
-        self._stack, self._shelf, self._rest, self._part = stack, shelf, span, part
+    def __init__(self, stack: DeployedStack, partition: IndexPartition, span: Span, part: int = _PART) -> None:
+        self._stack, self._partition, self._rest, self._part = stack, partition, span, part
         self._parts: deque[tuple[Span, int]] = deque()
         self._lock = Lock()
 
@@ -42,8 +42,8 @@ class Tally:
 
     def _count_on(self) -> Count:
         for _ in range(_NEW_PARTS):
-            page = self._shelf.query(self._stack, self._rest, Select="COUNT", Limit=self._part)
-            end = self._shelf.time_of(page.get("LastEvaluatedKey"))
+            page = self._partition.query(self._stack, self._rest, Select="COUNT", Limit=self._part)
+            end = self._partition.time_of(page.get("LastEvaluatedKey"))
             if end in {"", self._rest.until}:
                 return Count(page["Count"])
             # First in line: it may end in the middle of a millisecond, and its last orders were still under way.
@@ -55,8 +55,8 @@ class Tally:
         if not self._parts:
             return
         span = self._parts[0][0]
-        pages = [self._shelf.query(self._stack, span, Select="COUNT")]
+        pages = [self._partition.query(self._stack, span, Select="COUNT")]
         while last := pages[-1].get("LastEvaluatedKey"):
-            pages.append(self._shelf.query(self._stack, span, last, Select="COUNT"))
+            pages.append(self._partition.query(self._stack, span, last, Select="COUNT"))
         self._parts[0] = span, sum(page["Count"] for page in pages)
         self._parts.rotate(-1)

@@ -16,11 +16,11 @@ from handlers.order.first_release import OLD_GATEWAY
 from handlers.order.gateway import RefundState, Refusal
 from handlers.order.ledger import ChargeState, charge_from
 from handlers.order.listing import search_text
+from handlers.order.state import OrderState
 from handlers.order.status import ENDED_WITHOUT_A_SALE, Status
 from handlers.reconciliation.decisions import key_of_case
 from handlers.reconciliation.rows import CASE_ORIGIN, CaseReason
 from handlers.stock.reservations import ReservationState
-from infra.ops.orders.facts import plain
 from infra.ops.orders.money import money_of
 from infra.ops.orders.order import Pending
 
@@ -99,7 +99,7 @@ def _sale(row: Item, reservation: ReservationState | None, *, product_exists: bo
 
 
 def _no_sale(row: Item, reservation: ReservationState | None, now: float) -> Item:
-    status, money, case = member(row, "status", Status), money_of(plain(row)), submap(row, "caso") or {}
+    status, money, case = member(row, "status", Status), money_of(OrderState(row)), submap(row, "caso") or {}
     # A pending refund counts too: nothing follows it up any more.
     owed = money.state == "refunding" or (money.may_be_held and money.code != "never_found")
     held = {Pending.CHARGE: owed, Pending.STOCK: reservation is ReservationState.ACTIVE}

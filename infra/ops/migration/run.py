@@ -10,12 +10,12 @@ from typing import TYPE_CHECKING, Final
 
 from handlers.common import host
 from handlers.common.table import MalformedItemError, integer, member, submap, text
+from handlers.order.state import OrderState
 from handlers.order.status import Status
 from handlers.stock.reservations import ReservationState
 from infra.ops.errors import OpsError
 from infra.ops.migration.orders import ATTRIBUTES, converted
 from infra.ops.migration.tables import MigrationTables, NotWrittenError, scan
-from infra.ops.orders.facts import plain
 from infra.ops.orders.money import money_of
 
 if TYPE_CHECKING:
@@ -147,12 +147,12 @@ class _Pass:
             self._on_row()
         if "migradoEm" not in after:
             return
-        row = plain(after)
-        money, sold, listed = money_of(row), row["status"] == Status.CONFIRMADO, "lista" in row
+        state = OrderState(after)
+        money, sold, listed = money_of(state), state.status is Status.CONFIRMADO, "lista" in after
         if listed:
-            self._report.cases.append(row["pedidoId"])
+            self._report.cases.append(state.order_id)
         if money.state not in {"none", "refunded"} and (sold or listed):
-            payment = OldPayment(row["pedidoId"], money.transaction or None, money.amount, money.code, not sold)
+            payment = OldPayment(state.order_id, money.transaction or None, money.amount, money.code, not sold)
             self._report.payments.append(payment)
 
     @contextmanager

@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from botocore.exceptions import ClientError
 
 from handlers.common.aws import error_code
-from handlers.common.table import Table, n, s, text
+from handlers.common.expressions import Attribute, Stored, rendered
+from handlers.common.table import Table, text
 from handlers.common.transaction import attempts, write_together
+from handlers.order import row
 from handlers.saga.executions import order_of_execution
 from handlers.stock.reservations import KEPT_SECONDS, Reservations, ReservationState
 from infra.ops.migration.orders import REMOVED
@@ -30,7 +32,7 @@ class MigrationTables:
 
     def __init__(self, stack: DeployedStack, now: Clock) -> None:
         self._stack = stack
-        self.orders = Table(stack.dynamodb, stack.tables["orders"], "pedidoId")
+        self.orders = stack.orders
         self.stock = Table(stack.dynamodb, stack.tables["stock"], "sku")
         self.reservations = Table(stack.dynamodb, stack.tables["reservations"], "pedidoId")
         self._now = now
@@ -68,12 +70,10 @@ class MigrationTables:
         if entry > 0:
             put = Reservations(client, self.reservations.name, now=self._now).opening(order_id, {sku: entry})
         else:
-            cancelled = {"estado": s(ReservationState.CANCELLED), "expiraEm": n(KEPT_SECONDS - entry)}
-            put = self.reservations.insertion({"pedidoId": s(order_id), **cancelled})
-        removal: Any = self.stock.change(
-            sku, update="REMOVE #reservas.#order", condition="#reservas.#order = :entry", values={":entry": n(entry)}
-        )
-        removal["Update"]["ExpressionAttributeNames"]["#order"] = order_id  # an id with "-" cannot be a placeholder
+            cancelled = {"estado": ReservationState.CANCELLED, "expiraEm": KEPT_SECONDS - entry}
+            put = self.reservations.insertion({"pedidoId": order_id, **cancelled})
+        stored = Attribute("reservas") / order_id
+        removal = self.stock.change(sku, stored.remove(), when=stored.equals(entry))
         for _ in attempts():
             failed = write_together(client, [put, removal])
             if failed is None or all(failed.refusals):  # both refused: another run has moved it
@@ -87,23 +87,16 @@ class MigrationTables:
     def replace_order(self, old: Item, new: Item) -> None:
         """Write what differs. Attributes that the migration does not read stay as they are."""
         order_id = text(old, "pedidoId")
-        changed = {name: value for name, value in new.items() if old.get(name) != value}
-        sets = ", ".join(f"#{name} = :{name}" for name in changed)
-        removes = ", ".join(f"#{name}" for name in REMOVED if name not in new)
-        written = self.orders.update(
-            order_id,
-            update=f"SET {sets} REMOVE {removes}",
-            condition="attribute_not_exists(#itens) AND #atualizadoEm = :read",
-            values={":read": old["atualizadoEm"], **{f":{name}": value for name, value in changed.items()}},
-        )
+        changes = [Attribute(name).set(Stored(value)) for name, value in new.items() if old.get(name) != value]
+        changes += (Attribute(name).remove() for name in REMOVED if name not in new)
+        written = self.orders.write(order_id, *changes, when=row.LINES.absent & row.UPDATED_AT.as_in(old))
         if not written and "itens" not in (self.orders.read(order_id, ("itens",)) or {}):
             raise NotWrittenError("it changed while it was migrated")
 
 
 def scan(table: Table, attributes: Sequence[str]) -> Iterator[Sequence[Item]]:
     """The whole table, page by page."""
-    names = {f"#{name}": name for name in attributes}
     pages = table.client.get_paginator("scan").paginate(
-        TableName=table.name, ConsistentRead=True, ProjectionExpression=", ".join(names), ExpressionAttributeNames=names
+        TableName=table.name, ConsistentRead=True, **rendered(read=attributes)
     )
     return (page["Items"] for page in pages)

@@ -6,7 +6,7 @@ from itertools import islice
 from typing import TYPE_CHECKING, Final
 
 from handlers.common import host
-from handlers.common.table import Table
+from handlers.order import row
 from handlers.order.status import Status
 from handlers.reconciliation.rows import OrderIndex, ReconcilerRows
 
@@ -21,11 +21,10 @@ _LOOKS: Final = 5
 
 def unmigrated_case(stack: DeployedStack, *, listed: Container[str]) -> str | None:
     """One order that waits for a person and cannot be listed; None if there is none."""
-    name = stack.tables["orders"]
-    rows, orders = ReconcilerRows(stack.dynamodb, name, now=host.now), Table(stack.dynamodb, name, "pedidoId")
+    rows = ReconcilerRows(stack.dynamodb, stack.tables["orders"], now=host.now)
     waiting = rows.find(OrderIndex.PENDING, Status.REQUER_INTERVENCAO_HUMANA, until=host.now())
     for order_id in islice((order_id for order_id in waiting if order_id not in listed), _LOOKS):
-        row = orders.read(order_id, ("itens",))
-        if row is not None and "itens" not in row:
+        item = stack.orders.read(order_id, (row.LINES,))
+        if item is not None and row.LINES not in item:
             return order_id
     return None

@@ -4,9 +4,13 @@ from __future__ import annotations
 
 from dataclasses import dataclass, replace
 from datetime import datetime
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Final
 
+from handlers.common.table import has, integer, optional_integer
+from handlers.order import row
 from handlers.order.gateway import Method, RefundState
+from handlers.order.ledger import method_from, refunds_from
+from handlers.order.sale import cancellations_from
 from handlers.order.status import Status, StepName
 from infra.ops.orders.timeline import moment
 from infra.ops.phrases.words import clean_sku
@@ -50,12 +54,12 @@ class Account:
 def money_account(order: Order, lines: Sequence[Line]) -> Account:
     """What was held on the card, taken and given back, and what the customer is out of pocket."""
     entries = tuple(_money(order, lines))
-    if order.row.get("meio") == Method.PIX:
+    if method_from(order.state.item) is Method.PIX:
         entries = tuple(replace(entry, code=_BY_PIX.get(entry.code, entry.code)) for entry in entries)
     if order.money.code == "settled_by_hand":
         entries = (*entries, Entry("settled_by_hand", -_sum(entries)))
         return Account(entries, Entry("owed", 0))
-    by_hand = sum(one.get("manualCentavos", 0) for one in order.row.get("cancelamentos", ()))
+    by_hand = sum(one.by_hand_cents for one in cancellations_from(order.state.item))
     if by_hand and order.money.charged:
         entries = (*entries, Entry("settled_by_hand", -min(by_hand, _sum(entries))))
     money, left = order.money, _sum(entries)
@@ -71,15 +75,15 @@ def money_account(order: Order, lines: Sequence[Line]) -> Account:
 
 
 def _money(order: Order, lines: Sequence[Line]) -> Iterator[Entry]:
-    charge: dict[str, Any] = order.row.get("cobranca", {})
-    if not charge:
+    item = order.state.item
+    if row.CHARGE not in item:
         return
-    money, began = order.money, moment(charge["em"])
+    money, began = order.money, moment(integer(item, row.Charge.FIRST_ATTEMPT))
     if money.code.startswith("declined"):
         yield Entry("declined", at=began)
     elif money.code in {"rejected", "overdue", "abandoned", "awaited"}:
         yield Entry(money.code, at=began)
-    elif money.code == "expired" or "vencida" in charge:
+    elif money.code == "expired" or has(item, row.Charge.EXPIRED):
         yield Entry("expired", at=began)
     elif money.state == "unknown" or money.code == "set_free_if_held":
         yield Entry("asked", at=began)
@@ -92,14 +96,13 @@ def _money(order: Order, lines: Sequence[Line]) -> Iterator[Entry]:
     undoing = [line for line in lines if line.state == StepName.REFUND_PAYMENT]
     undone_at = undoing[-1].at if undoing else None
     tries = sum(line.attempts for line in undoing if line.error)
-    if money.code == "set_free" and "vencida" not in charge:
+    if money.code == "set_free" and not has(item, row.Charge.EXPIRED):
         yield Entry("set_free", -money.amount, undone_at)
-    refunds: dict[str, Any] = order.row.get("estornos", {})
-    for refund in refunds.values():
-        state = RefundState(refund["estado"])
-        back = -refund["valorCentavos"] if state is RefundState.CONCLUIDO else None
-        yield Entry(_REFUNDS[state], back, moment(refund["em"]), times=tries if state is RefundState.INICIADO else 0)
-    if disputed := charge.get("contestadoCentavos"):
+    for refund in refunds_from(item):
+        back = -refund.amount_cents if refund.state is RefundState.CONCLUIDO else None
+        times = tries if refund.state is RefundState.INICIADO else 0
+        yield Entry(_REFUNDS[refund.state], back, moment(refund.recorded_at), times=times)
+    if disputed := optional_integer(item, row.Charge.DISPUTED):
         yield Entry("disputed", -disputed)
     if tries and money.code in {"held", "not_refunded"}:
         yield Entry("refund_tried" if money.charged else "set_free_tried", at=undone_at, times=tries)
@@ -117,10 +120,10 @@ def stock_account(order: Order, lines: Sequence[Line]) -> Account:
     ]
     if reserved and not confirmed and not order.holds_stock:
         entries.append(Entry("released", -order.units, times.get(StepName.RELEASE_STOCK)))
-    for one in order.row.get("cancelamentos", ()):
-        code = "written_off" if not one["reporEstoque"] else "restocked" if "concluidoEm" in one else "cancelled"
-        at = datetime.fromisoformat(one["em"])
-        entries += [Entry(code, -line["quantidade"], at, clean_sku(line["sku"])) for line in one["itens"]]
+    for one in cancellations_from(order.state.item):
+        code = "written_off" if not one.restock else "restocked" if one.concluded_at else "cancelled"
+        at = datetime.fromisoformat(one.accepted_at)
+        entries += [Entry(code, -line.quantity, at, clean_sku(line.sku)) for line in one.lines]
     sold = confirmed and not order.holds_stock
     return Account(tuple(entries), Entry("sold" if sold else "reserved", _sum(entries)))
 

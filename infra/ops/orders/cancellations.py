@@ -5,15 +5,14 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from handlers.order import row
 from handlers.order.cases import SaleCause
-from infra.ops.orders.facts import OrderRow, sale_of
-from infra.ops.orders.order import Units
-from infra.ops.orders.tell import Tell, tell
-from infra.ops.phrases.words import clean_sku
+from infra.ops.orders.order import Units, units_of
+from infra.ops.orders.tell import CustomerScript, tell
 
 if TYPE_CHECKING:
-    from handlers.order.basket import Lines
     from handlers.order.sale import Sale
+    from handlers.order.state import OrderState
     from infra.ops.orders.money import Money
 
 
@@ -30,40 +29,35 @@ class CancellationView:
     repaid_by_hand: int
 
 
-def units_of(lines: Lines) -> list[Units]:
-    """The lines, fit to be shown."""
-    return [Units(clean_sku(line.sku), line.quantity) for line in lines]
-
-
-def cancellations_of(sale: Sale) -> list[CancellationView]:
+def cancellations_of(state: OrderState) -> list[CancellationView]:
     """Oldest first."""
     return [
         CancellationView(
             one.number,
-            sale.state_of(one),
+            state.progress_of(one),
             one.origin,
             units_of(one.lines),
             one.amount_cents,
             one.restock,
             one.by_hand_cents,
         )
-        for one in sale.cancellations
+        for one in state.sale.cancellations
     ]
 
 
-def verdict_after_sale(row: OrderRow) -> str:
+def verdict_after_sale(state: OrderState) -> str:
     """Empty if nothing happened."""
-    if not row.keys() & {"cancelamentos", "devolucoes"} and row.get("causa") != SaleCause.REVERSED:
+    if state.sale_cause is not None:
+        return "payment_reversed" if state.sale_cause is SaleCause.REVERSED else "cancel_stuck"
+    if row.CANCELLATIONS not in state.item and row.RETURNS not in state.item:
         return ""
-    sale = sale_of(row)
-    if sale.cause is not None:
-        return "payment_reversed" if sale.cause is SaleCause.REVERSED else "cancel_stuck"
+    sale = state.sale
     if sale.running or sale.awaits_return:
         return "cancelling" if sale.running else "return_requested"
     return "" if not sale.cancellations else "partly_cancelled" if sale.remaining else "cancelled"
 
 
-def tell_after_sale(verdict: str, sale: Sale, money: Money) -> Tell:
+def tell_after_sale(verdict: str, sale: Sale, money: Money) -> CustomerScript:
     """What the customer may know."""
     if verdict in {"payment_reversed", "return_requested"}:
         return tell(verdict, money)
@@ -71,7 +65,7 @@ def tell_after_sale(verdict: str, sale: Sale, money: Money) -> Tell:
     if sale.by_hand_cents:
         facts += ("repaid_by_hand",)
     if sale.owed_cents:
-        return Tell((*facts, "will_refund"), "nothing_to_do", ("when",))
+        return CustomerScript((*facts, "will_refund"), "nothing_to_do", ("when",))
     if sale.repaid_cents > sale.by_hand_cents:
-        return Tell((*facts, "bank_days"), asked=("on_the_bill", "not_found"))
-    return Tell(facts)
+        return CustomerScript((*facts, "bank_days"), asked=("on_the_bill", "not_found"))
+    return CustomerScript(facts)

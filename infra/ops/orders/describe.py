@@ -9,12 +9,13 @@ from typing import TYPE_CHECKING, Any, Final, Literal
 
 from handlers.common import host
 from handlers.common.json_text import json_object
+from handlers.common.table import integer, optional_text, text
+from handlers.order import row
 from handlers.order.errors import refused_lines
-from handlers.order.status import Status, StepName
+from handlers.order.status import ENDED_WITHOUT_A_SALE, Status, StepName
 from handlers.order.waiting import Wait
 from infra.ops.orders.accounts import money_account, stock_account
 from infra.ops.orders.cancellations import CancellationView, cancellations_of, tell_after_sale, verdict_after_sale
-from infra.ops.orders.facts import sale_of, state_of
 from infra.ops.orders.history import ASKING, UNNAMED
 from infra.ops.orders.money import open_at_old_gateway, pay_by
 from infra.ops.orders.order import Pending
@@ -32,9 +33,9 @@ if TYPE_CHECKING:
     from infra.ops.orders.history import Visit
     from infra.ops.orders.money import Money
     from infra.ops.orders.order import Order, Units
-    from infra.ops.orders.tell import Tell
+    from infra.ops.orders.tell import CustomerScript
     from infra.ops.orders.timeline import Line
-    from infra.ops.orders.way import Way
+    from infra.ops.orders.way import OrderProgress
 
 Action = Literal["none", "wait", "follow", "decide"]
 """``decide``: a person must act now; ``follow``: nobody must now, and yet it is not over."""
@@ -131,10 +132,10 @@ class OrderView:
     """What the order costs, in centavos."""
     headline: str
     """The one sentence to read if there is time for one."""
-    tell: Tell
+    tell: CustomerScript
     support: str
     """The next step of whoever answers the customer; `next` is on-call's."""
-    way: Way
+    way: OrderProgress
     money_account: Account
     stock_account: Account
     shipment: Shipment | None = None
@@ -165,16 +166,16 @@ class OrderView:
 
 def describe(order: Order, stack: DeployedStack, now: datetime | None = None) -> OrderView:
     """Everything to say of the order. Later versions may add keys; they never rename one."""
-    row, seen_at = order.row, now or datetime.fromtimestamp(host.now(), UTC)
+    state, seen_at = order.state, now or datetime.fromtimestamp(host.now(), UTC)
     reason, waiting, verdict = _reason(order), _waiting(order), _verdict(order)
-    lines, state = timeline(order), state_of(row)
+    lines = timeline(order)
     option = "" if stack.is_local else f" -s {stack.name}"
     following = _next_after_sale(order, option) or _next_step(order, option)
     # An execution that died leaves its mark behind, and needs a decision.
     outage = state.waits_for is Wait.GATEWAY and following.action == "wait"
     if outage:
         following = NextStep("wait", "outage", following.command)
-    deadline = pay_by(row) if following.action == "wait" else None
+    deadline = pay_by(state) if following.action == "wait" else None
     if deadline is not None:
         following = NextStep("wait", "customer", following.command, again_at=deadline)
     view = OrderView(
@@ -193,16 +194,18 @@ def describe(order: Order, stack: DeployedStack, now: datetime | None = None) ->
         executions=[ExecutionView(e.arn, e.name, e.status, e.started, e.stopped) for e in order.executions],
         timeline=lines,
         seen_at=seen_at,
-        created=datetime.fromisoformat(row["criadoEm"]),
+        created=datetime.fromisoformat(text(state.item, row.CREATED_AT)),
         ended=_ended(order, lines) if following.action in {"none", "follow"} else None,
-        customer=row.get("comprador"),
-        amount=row["valorCentavos"],
+        customer=optional_text(state.item, row.CUSTOMER),
+        amount=integer(state.item, row.AMOUNT),
         headline="outage" if outage else _headline(verdict, order.money, reason, waiting),
         tell=with_shipment(
             tell("outage" if outage and verdict in {"received", "running"} else verdict, order.money), order.shipment
         ),
-        support=_support(following, waiting, since=datetime.fromisoformat(row["atualizadoEm"]), now=seen_at),
-        way=way_taken(order, lines, waits=following.action == "decide" and not verdict_after_sale(row)),
+        support=_support(
+            following, waiting, since=datetime.fromisoformat(text(state.item, row.UPDATED_AT)), now=seen_at
+        ),
+        way=way_taken(order, lines, waits=following.action == "decide" and not verdict_after_sale(state)),
         money_account=money_account(order, lines),
         stock_account=stock_account(order, lines),
         shipment=order.shipment,
@@ -216,9 +219,9 @@ def _ended(order: Order, lines: Sequence[Line]) -> datetime | None:
 
 
 def _after_sale(view: OrderView, order: Order) -> OrderView:
-    if not (verdict := verdict_after_sale(order.row)):
+    if not (verdict := verdict_after_sale(order.state)):
         return view
-    sale = sale_of(order.row)
+    sale = order.state.sale
     stock = view.stock.code if not sale.cancellations else "partly_cancelled" if sale.remaining else "cancelled"
     return replace(
         view,
@@ -226,7 +229,7 @@ def _after_sale(view: OrderView, order: Order) -> OrderView:
         headline="outage" if view.headline == "outage" else verdict,
         tell=tell_after_sale(verdict, sale, view.money),
         stock=replace(view.stock, code=stock),
-        cancellations=cancellations_of(sale),
+        cancellations=cancellations_of(order.state),
         owed=sale.owed_cents,
     )
 
@@ -242,7 +245,6 @@ VERDICTS: Final = {
     Status.REQUER_INTERVENCAO_HUMANA: "needs_a_person",
     Status.RESOLVIDO_MANUALMENTE: "closed",
 }
-_CANCELLED: Final = {Status.FALHOU_SEM_RESERVA, Status.FALHOU_COMPENSADO}
 
 
 def _verdict(order: Order) -> str:
@@ -258,9 +260,9 @@ def _verdict(order: Order) -> str:
     if order.status is Status.REQUER_INTERVENCAO_HUMANA and order.running and not order.asking:
         return "undoing"
     # The status says that all was undone; money that turned up since says otherwise.
-    if order.status in _CANCELLED and (order.holds_stock or order.money.state in {"held", "charged"}):
+    if order.status in ENDED_WITHOUT_A_SALE and (order.holds_stock or order.money.state in {"held", "charged"}):
         return "unbalanced"
-    if order.status in _CANCELLED and order.money.state == "unknown":
+    if order.status in ENDED_WITHOUT_A_SALE and order.money.state == "unknown":
         return "charge_in_doubt"
     return VERDICTS[order.status]
 
@@ -282,7 +284,7 @@ def _stop(order: Order) -> Stop:
     if order.last is None:
         if order.only_express:
             return _stop_of_express(order)
-        if order.expired:
+        if order.history_gone:
             return Stop("forgotten")
         return Stop("not_started" if order.status is Status.RECEBIDO else "never_started")
     if not order.running and not order.last.visits:
@@ -311,14 +313,13 @@ def _stop_of_express(order: Order) -> Stop:
 
 
 def _waiting(order: Order) -> Waiting | None:
-    case: dict[str, Any] = order.row.get("caso", {})
-    if not order.waiting or not (order.asking or case):
+    item = order.state.item
+    if not order.waiting or not (order.asking or row.CASE in item):
         return None
-    reason = case.get("motivo", "")
-    if "abertoEm" in case:
-        return Waiting("called" if reason else "asked", datetime.fromisoformat(case["abertoEm"]), reason)
+    reason = optional_text(item, row.Case.REASON) or ""
     # The saga writes no `caso` for a confirmed order.
-    return Waiting("asked", datetime.fromisoformat(order.row["esperaDesde"]))
+    since = optional_text(item, row.Case.OPENED_AT) or order.state.asked_at
+    return Waiting("called" if reason else "asked", datetime.fromisoformat(since), reason)
 
 
 def _stock(order: Order) -> StockView:
@@ -331,12 +332,12 @@ def _stock(order: Order) -> StockView:
 
 
 def _reason(order: Order) -> Failure | None:
-    row = order.row
-    if "motivo" not in row:
+    item = order.state.item
+    if row.REASON not in item:
         return None
-    message = _message(json_object(row.get("detalhe")).get("Cause"), order.order_id)
+    message = _message(json_object(optional_text(item, row.DETAIL)).get("Cause"), order.order_id)
     state = next((visit.state for visit in order.visits if visit.failed), "")
-    return Failure(clean(row["motivo"]), message, state)
+    return Failure(clean(text(item, row.REASON)), message, state)
 
 
 def _last_error(order: Order) -> Failure | None:
@@ -355,18 +356,18 @@ def _message(cause: object, order_id: str) -> str:
     """The error's own sentence, without its traceback. A cause may be JSON, text or absent."""
     found = json_object(cause)
     message = str((found.get("errorMessage") if found else cause) or "")
-    text = clean(message)
+    said = clean(message)
     for line in refused_lines(json.dumps({"Cause": cause})):
         # As the catalogue has it: JSON escapes accents, and `clean` takes a part of some codes for a card token.
-        text = text.replace(clean(json.dumps(line["sku"])), f'"{clean_sku(line["sku"])}"', 1)
-    return text.removeprefix(f"order {order_id}:").strip()
+        said = said.replace(clean(json.dumps(line["sku"])), f'"{clean_sku(line["sku"])}"', 1)
+    return said.removeprefix(f"order {order_id}:").strip()
 
 
 # --- The next step ---------------------------------------------------------------------------------------------------
 
 
 def _next_after_sale(order: Order, stack: str) -> NextStep | None:
-    rest, verdict = f'{order.order_id} --by NAME --why "..." --dry-run{stack}', verdict_after_sale(order.row)
+    rest, verdict = f'{order.order_id} --by NAME --why "..." --dry-run{stack}', verdict_after_sale(order.state)
     if order.status is Status.CONFIRMADO and order.money.refunded and not verdict and not order.waiting:
         return NextStep("follow", "refunded_outside", f"cesta cancel {rest}")
     return {
@@ -389,7 +390,7 @@ def _next_step(order: Order, stack: str) -> NextStep:
         return NextStep("decide", "decide_take" if order.money.state == "held" else "decide_settle", retry)
     if order.running:
         return NextStep("wait", "express" if order.in_the_lane else "running", look)
-    if order.last is None and order.status is Status.RECEBIDO and not order.expired:
+    if order.last is None and order.status is Status.RECEBIDO and not order.history_gone:
         return NextStep("wait", "not_started", look)
     if order.status is Status.RESOLVIDO_MANUALMENTE:
         return _closed(order, look, stack)
@@ -403,11 +404,11 @@ def _next_step(order: Order, stack: str) -> NextStep:
             if order.waiting
             else NextStep("follow", "settle_by_hand", _settling(order, stack))
         )
-    if order.status in _CANCELLED:
+    if order.status in ENDED_WITHOUT_A_SALE:
         return _cancelled(order, look)
-    if open_at_old_gateway(order.row):
+    if open_at_old_gateway(order.state):
         return NextStep("decide", "old_gateway", _closing(order, order.open, stack))
-    return NextStep("decide", "decide_called" if "caso" in order.row else "decide_soon", retry)
+    return NextStep("decide", "decide_called" if row.CASE in order.state.item else "decide_soon", retry)
 
 
 _PATIENCE: Final = timedelta(hours=4)
@@ -434,7 +435,7 @@ def _closed(order: Order, look: str, stack: str) -> NextStep:
         command = _closing(order, order.left_open | unnamed, stack)
         return NextStep("decide", "name_what_is_open", command, left_open=tuple(sorted(unnamed)))
     if order.left_open and order.open:
-        by = clean(order.row.get("responsavel", "?"))
+        by = clean(optional_text(order.state.item, row.DECIDED_BY) or "?")
         return NextStep("follow", "left_open", _settling(order, stack), by=by, left_open=tuple(sorted(order.left_open)))
     return NextStep("none", "closed")
 
@@ -457,6 +458,6 @@ def _cancelled(order: Order, look: str) -> NextStep:
         return NextStep("wait", "unbalanced", look)
     if order.money.state != "unknown":
         return NextStep("none", "all_well")
-    if "verificarEm" not in order.row:
+    if row.CHECK_AT not in order.state.item:
         return NextStep("none", "doubt_is_over")
-    return NextStep("follow", "doubt", look, again_at=datetime.fromisoformat(order.row["verificarEm"]))
+    return NextStep("follow", "doubt", look, again_at=datetime.fromisoformat(text(order.state.item, row.CHECK_AT)))

@@ -8,11 +8,11 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any, TypedDict
 
 import urllib3
-from boto3.dynamodb.types import TypeSerializer
 
-from handlers.common.table import text
-from handlers.order.sale import Sale, sale_from
-from handlers.order.state import OrderState, state_from
+from handlers.common.table import Item, Table, integer, optional_integer, optional_text, submap, text
+from handlers.order import row
+from handlers.order.state import OrderState
+from handlers.stock import balances, reservations
 from handlers.stock.reservations import ReservationState, reservation_from
 from infra.names import ACTIVE_INDEX
 from infra.ops.errors import UnmigratedError
@@ -24,11 +24,9 @@ if TYPE_CHECKING:
     from handlers.stock.reservations import Reservation
     from infra.ops.deployed_stack import DeployedStack
 
-OrderRow = dict[str, Any]
-
 
 class GatewayRefund(TypedDict):
-    """A refund in them."""
+    """A refund in the simulated gateway's own books."""
 
     id: str
     amount: int
@@ -73,17 +71,10 @@ class Facts:
     def _http(self) -> urllib3.PoolManager:
         return urllib3.PoolManager(retries=False, timeout=urllib3.Timeout(total=self.target.timeout(10)))
 
-    def order(self, order_id: str) -> OrderRow | None:
-        """The order's row without the card token, or None."""
-        names = {f"#{index}": name for index, name in enumerate(ORDER_ATTRIBUTES)}
-        found = self.target.dynamodb.get_item(
-            TableName=self.target.tables["orders"],
-            Key={"pedidoId": {"S": order_id}},
-            ConsistentRead=True,
-            ProjectionExpression=", ".join(names),
-            ExpressionAttributeNames=names,
-        )
-        return migrated(plain(found["Item"])) if "Item" in found else None
+    def order(self, order_id: str) -> OrderState | None:
+        """The order, as far as people may read it; None if there is none."""
+        item = self.target.orders.read(order_id, ORDER_ATTRIBUTES)
+        return None if item is None else migrated(item)
 
     def product(self, sku: str) -> Product | None:
         """The product, or None."""
@@ -100,21 +91,18 @@ class Facts:
     def reservation(self, order_id: str) -> Reservation | None:
         """The order's reservation, or None."""
         found = self.target.dynamodb.get_item(
-            TableName=self.target.tables["reservations"], Key={"pedidoId": {"S": order_id}}, ConsistentRead=True
+            TableName=self.target.tables["reservations"],
+            Key={reservations.ORDER_ID: {"S": order_id}},
+            ConsistentRead=True,
         )
         return reservation_from(found["Item"]) if "Item" in found else None
 
     def reserved(self) -> dict[str, Mapping[str, int]]:
         """Units by SKU that each order holds now, the oldest reservation first. It may lag by a moment."""
-        pages = self.target.dynamodb.get_paginator("query").paginate(
-            TableName=self.target.tables["reservations"],
-            IndexName=ACTIVE_INDEX,
-            KeyConditionExpression="#estado = :ativa",
-            ProjectionExpression="#pedidoId, #estado, #unidades",
-            ExpressionAttributeNames={f"#{name}": name for name in ("pedidoId", "estado", "unidades")},
-            ExpressionAttributeValues={":ativa": {"S": ReservationState.ACTIVE.value}},
-        )
-        return {text(item, "pedidoId"): reservation_from(item).units for page in pages for item in page["Items"]}
+        table = Table(self.target.dynamodb, self.target.tables["reservations"], reservations.ORDER_ID)
+        active = reservations.STATE.equals(ReservationState.ACTIVE)
+        items = table.find(ACTIVE_INDEX, active, (reservations.STATE, reservations.UNITS))
+        return {text(item, table.key): reservation_from(item, whole=False).units for item in items}
 
     def payments(self, order_id: str | None = None) -> list[GatewayPayment]:
         """What the simulated gateway did, for one order or for all."""
@@ -130,35 +118,24 @@ class Facts:
         return sum(payment["held"] for payment in self.payments(order_id))
 
 
-def migrated(row: OrderRow) -> OrderRow:
-    """The order's row, unless it is one of the first release."""
-    if "itens" not in row:
-        raise UnmigratedError(f"Order {row['pedidoId']}")
-    return row
+def migrated(item: Item) -> OrderState:
+    """The order in a row, unless that is one of the first release."""
+    if row.LINES not in item:
+        raise UnmigratedError(f"Order {text(item, row.ID)}")
+    return OrderState(item)
 
 
-def product_from(item: Mapping[str, Any]) -> Product:
+def product_from(item: Item) -> Product:
     """The product in a row of the stock table."""
-    row = plain(item)
-    if row.get("reservas"):
-        raise UnmigratedError(f"Product {row['sku']}, with its reservations,")
-    return Product(row["sku"], row["saldo"], row.get("precoCentavos"), row.get("precoDesde"))
-
-
-def sale_of(row: OrderRow) -> Sale:
-    """The row as cancellations see it."""
-    typed: Any = TypeSerializer().serialize(row)
-    return sale_from(typed["M"])
-
-
-def state_of(row: OrderRow) -> OrderState:
-    """Where the order stands, as GET has it."""
-    typed: Any = TypeSerializer().serialize(row)
-    return state_from(typed["M"])
+    sku = text(item, balances.SKU)
+    if submap(item, "reservas"):
+        raise UnmigratedError(f"Product {sku}, with its reservations,")
+    price = optional_integer(item, balances.PRICE), optional_text(item, balances.PRICE_SINCE)
+    return Product(sku, integer(item, balances.BALANCE), *price)
 
 
 def plain(item: Mapping[str, Any]) -> dict[str, Any]:
-    """DynamoDB's typed values as plain ones; every number of ours is a whole one."""
+    """DynamoDB's typed values as plain ones, with whole numbers. Checks use it to see rows without our decoder."""
     return {name: _plain(value) for name, value in item.items()}
 
 

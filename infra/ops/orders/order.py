@@ -8,9 +8,13 @@ from enum import StrEnum
 from itertools import count
 from typing import TYPE_CHECKING
 
+from handlers.common.table import has, integer, optional_text, submaps
+from handlers.order import row
+from handlers.order.basket import Lines, lines_from
 from handlers.order.ledger import ChargeState
-from handlers.order.shipment import Shipment, ShipmentState
+from handlers.order.shipment import Shipment, shipment_from
 from handlers.order.status import FINAL, Status, StepName
+from handlers.reconciliation.rows import CaseReason
 from handlers.saga.executions import arn_of_execution, cancellation_name
 from handlers.saga.sagas import CANCELLATION
 from handlers.stock.reservations import ReservationState
@@ -23,9 +27,9 @@ from infra.ops.phrases.words import clean_sku
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
+    from handlers.order.state import OrderState
     from handlers.stock.reservations import Reservation
     from infra.ops.deployed_stack import DeployedStack
-    from infra.ops.orders.facts import OrderRow
     from infra.ops.orders.history import Execution, Visit
     from infra.ops.orders.money import Money
 
@@ -48,12 +52,16 @@ class Units:
         return f"{self.quantity} × {self.sku}"
 
 
+def units_of(lines: Lines) -> list[Units]:
+    """The lines, fit to be shown."""
+    return [Units(clean_sku(line.sku), line.quantity) for line in lines]
+
+
 @dataclass(frozen=True)
 class Order:
     """One order at one moment."""
 
-    row: OrderRow
-    """Without the card token."""
+    state: OrderState
     executions: tuple[Execution, ...]
     """The saga's own, those that resumed it, then its cancellations. Step Functions forgets them after 90 days."""
     reservation: Reservation | None
@@ -61,22 +69,22 @@ class Order:
     @property
     def order_id(self) -> str:
         """The order's id."""
-        return self.row["pedidoId"]
+        return self.state.order_id
 
     @property
     def status(self) -> Status:
         """Where the order stands."""
-        return Status(self.row["status"])
+        return self.state.status
 
     @property
     def money(self) -> Money:
         """What the payment ledger says."""
-        return money_of(self.row)
+        return money_of(self.state)
 
     @property
     def lines(self) -> list[Units]:
         """What was ordered."""
-        return [Units(clean_sku(line["sku"]), line["quantidade"]) for line in self.row["itens"]]
+        return units_of(lines_from(self.state.item))
 
     @property
     def units(self) -> int:
@@ -98,8 +106,7 @@ class Order:
     @property
     def shipment(self) -> Shipment | None:
         """None unless it was released to the warehouse."""
-        stored = self.row.get("entrega")
-        return stored and Shipment(ShipmentState(stored["estado"]), stored.get("rastreio"), stored.get("entregueEm"))
+        return shipment_from(self.state.item)
 
     @property
     def last(self) -> Execution | None:
@@ -120,34 +127,34 @@ class Order:
     @property
     def express_at(self) -> datetime | None:
         """When it entered the Express lane, if it did."""
-        return datetime.fromisoformat(self.row["expressoEm"]) if "expressoEm" in self.row else None
+        return datetime.fromisoformat(entered) if (entered := self.state.express_at) else None
 
     @property
     def only_express(self) -> bool:
         """Whether only its row tells of the sale, because Express keeps no history. Express never undoes an order."""
         undone = self.status in FINAL and self.status is not Status.CONFIRMADO
-        return "expressoEm" in self.row and not self.selling and not undone
+        return self.state.express_at is not None and not self.selling and not undone
 
     @property
     def in_the_lane(self) -> bool:
         """Whether an Express run works on it, or died and the reconciler will send it again. Nobody can ask which."""
-        return self.only_express and "pendenteDesde" in self.row and not self.row.keys() & {"caso", "esperaDesde"}
+        return self.state.in_express_lane and not self.selling
 
     @property
     def authorised(self) -> bool:
         """Whether its card was seen to be approved, whatever became of the payment."""
-        charge = self.row.get("cobranca", {})
-        return charge.get("estado") == ChargeState.APROVADA or "capturarAte" in charge
+        item = self.state.item
+        return optional_text(item, row.Charge.STATE) == ChargeState.APROVADA or has(item, row.Charge.CAPTURE_BY)
 
     @property
     def next_step(self) -> StepName | None:
         """The first step on the way out whose work is in neither its row nor its reservation."""
-        charge = self.row.get("cobranca", {})
+        item = self.state.item
         if self.status is Status.CONFIRMADO:
-            if charge and charge["capturadoCentavos"] < charge["autorizadoCentavos"]:
+            if row.CHARGE in item and integer(item, row.Charge.CAPTURED) < integer(item, row.Charge.AUTHORISED):
                 return StepName.CAPTURE_PAYMENT
-            return StepName.SETTLE_RESERVATION if self.holds_stock or "pendenteDesde" in self.row else None
-        if not charge and not (self.reservation and self.reservation.units):
+            return StepName.SETTLE_RESERVATION if self.holds_stock or self.state.pending else None
+        if row.CHARGE not in item and not (self.reservation and self.reservation.units):
             return StepName.RESERVE_STOCK
         return StepName.CONFIRM_ORDER if self.authorised else StepName.CHARGE_PAYMENT
 
@@ -165,14 +172,16 @@ class Order:
     def asking(self) -> bool:
         """Whether its execution waits for a person."""
         # By the row, because support reads the path from a log that lags.
-        return self.running and self.row.get("esperaDesde", "") > self.row.get("decididoEm", "")
+        return self.running and self.state.undecided
 
     @property
-    def expired(self) -> bool:
+    def history_gone(self) -> bool:
         """Whether it had an execution that Step Functions has forgotten."""
-        if self.selling or self.only_express or (self.status is Status.RECEBIDO and "cobranca" not in self.row):
+        if self.selling or self.only_express or (self.status is Status.RECEBIDO and row.CHARGE not in self.state.item):
             return False
-        return self.row.get("caso", {}).get("motivo") != "NAO_INICIADO" or "cobranca" in self.row
+        return (
+            optional_text(self.state.item, row.Case.REASON) != CaseReason.NOT_STARTED or row.CHARGE in self.state.item
+        )
 
     @property
     def open(self) -> frozenset[Pending]:
@@ -182,7 +191,7 @@ class Order:
     @property
     def left_open(self) -> frozenset[Pending]:
         """What whoever closed the case said stays open."""
-        text = str(self.row.get("caso", {}).get("pendencias", "")).lower()
+        text = (optional_text(self.state.item, row.Case.LEFT_OPEN) or "").lower()
         return frozenset(pending for pending in Pending if pending.value in text)
 
     @property
@@ -190,7 +199,7 @@ class Order:
         """Whether a person has something to decide."""
         if self.running:
             return self.asking
-        return "esperaDesde" in self.row or "pendenteDesde" in self.row
+        return self.state.is_case or self.state.pending
 
 
 def open_items(status: Status, money: Money, *, holds_stock: bool) -> frozenset[Pending]:
@@ -207,13 +216,13 @@ def read_order(stack: DeployedStack, order_id: str) -> Order:
     executions = tuple(_executions(stack, order_id))
     # After the executions: what they wrote before they ended is then in the row.
     facts = Facts(stack)
-    row = facts.order(order_id)
-    if row is None:
+    state = facts.order(order_id)
+    if state is None:
         raise UnknownOrderError(f"There is no order {order_id} in {stack}. Check the id and the stack (-s).")
-    if "cancelamentos" in row:
-        executions += tuple(_cancellations(stack, order_id, len(row["cancelamentos"])))
-        row = facts.order(order_id) or row
-    return Order(row, executions, facts.reservation(order_id))
+    if cancellations := submaps(state.item, row.CANCELLATIONS):
+        executions += tuple(_cancellations(stack, order_id, len(cancellations)))
+        state = facts.order(order_id) or state
+    return Order(state, executions, facts.reservation(order_id))
 
 
 def _executions(stack: DeployedStack, order_id: str) -> Iterator[Execution]:

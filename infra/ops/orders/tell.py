@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
 
 @dataclass(frozen=True)
-class Tell:
+class CustomerScript:
     """Sentences. That about the money says what the ledger knows, and nothing else does."""
 
     facts: tuple[str, ...]
@@ -25,63 +25,65 @@ class Tell:
     """What customers ask next."""
 
 
-_LOOKED_AFTER: Final = Tell(("looked_after", "money"), "we_tell", ("when", "order_now"))
-_BACK: Final = Tell(("undone", "money", "bank_days"), "order_again", ("on_the_bill", "not_found", "pay_twice"))
-_DECLINED: Final = Tell(("undone", "because", "money"), "other_card", ("why_declined",))
-_IN_DOUBT: Final = Tell(("undone", "money", "if_charged"), "order_again", ("was_charged", "order_now"))
+_LOOKED_AFTER: Final = CustomerScript(("looked_after", "money"), "we_tell", ("when", "order_now"))
+_BACK: Final = CustomerScript(
+    ("undone", "money", "bank_days"), "order_again", ("on_the_bill", "not_found", "pay_twice")
+)
+_DECLINED: Final = CustomerScript(("undone", "because", "money"), "other_card", ("why_declined",))
+_IN_DOUBT: Final = CustomerScript(("undone", "money", "if_charged"), "order_again", ("was_charged", "order_now"))
 
-_BY_VERDICT: Final[Mapping[str, Tell]] = {
-    "received": Tell(("received", "money"), "do_not_repeat", ("how_long",)),
-    "running": Tell(("received", "money"), "do_not_repeat", ("how_long",)),
-    "outage": Tell(("received", "outage", "money"), "do_not_repeat"),
-    "undoing": Tell(("undoing", "money"), "nothing_to_do", ("how_long",)),
+_BY_VERDICT: Final[Mapping[str, CustomerScript]] = {
+    "received": CustomerScript(("received", "money"), "do_not_repeat", ("how_long",)),
+    "running": CustomerScript(("received", "money"), "do_not_repeat", ("how_long",)),
+    "outage": CustomerScript(("received", "outage", "money"), "do_not_repeat"),
+    "undoing": CustomerScript(("undoing", "money"), "nothing_to_do", ("how_long",)),
     "died": _LOOKED_AFTER,
     "needs_a_person": _LOOKED_AFTER,
     "unbalanced": _LOOKED_AFTER,
-    "confirmed": Tell(("confirmed", "money"), "delivery", ("cancel", "two_charges")),
-    "not_settled": Tell(("confirmed", "money"), "delivery", ("cancel", "two_charges")),
-    "not_paid": Tell(("confirmed", "unpaid"), "we_call", ("when",)),
-    "refused": Tell(("undone", "because", "money"), "order_again"),
-    **dict.fromkeys(("cancelling", "cancelled", "cancel_stuck"), Tell(("cancelled", "money"))),
-    "partly_cancelled": Tell(("partly_cancelled", "money")),
-    "payment_reversed": Tell(("confirmed", "money"), "we_call"),
-    "return_requested": Tell(("return_requested", "money")),
-    "closed": Tell(("closed", "money"), asked=("why_closed",)),
+    "confirmed": CustomerScript(("confirmed", "money"), "delivery", ("cancel", "two_charges")),
+    "not_settled": CustomerScript(("confirmed", "money"), "delivery", ("cancel", "two_charges")),
+    "not_paid": CustomerScript(("confirmed", "unpaid"), "we_call", ("when",)),
+    "refused": CustomerScript(("undone", "because", "money"), "order_again"),
+    **dict.fromkeys(("cancelling", "cancelled", "cancel_stuck"), CustomerScript(("cancelled", "money"))),
+    "partly_cancelled": CustomerScript(("partly_cancelled", "money")),
+    "payment_reversed": CustomerScript(("confirmed", "money"), "we_call"),
+    "return_requested": CustomerScript(("return_requested", "money")),
+    "closed": CustomerScript(("closed", "money"), asked=("why_closed",)),
 }
-_BY_MONEY: Final[Mapping[str, Tell]] = {
-    "set_free": Tell(
+_BY_MONEY: Final[Mapping[str, CustomerScript]] = {
+    "set_free": CustomerScript(
         ("undone", "nothing_charged", "money", "bank_days"), "order_again", ("still_on_the_bill", "pay_twice")
     ),
     "refunded": _BACK,
     "refunding": _BACK,
-    "disputed": Tell(("undone", "money"), "order_again"),
+    "disputed": CustomerScript(("undone", "money"), "order_again"),
     "declined_outro_cartao": _DECLINED,
     "declined_saldo": _DECLINED,
     "declined_dados": _DECLINED,
-    "declined_autenticacao": Tell(("undone", "because", "money"), "order_again", ("why_declined",)),
-    "declined_token_vencido": Tell(("undone", "money"), "order_again"),
-    "rejected": Tell(("undone", "because", "money"), "order_again"),
-    "abandoned": Tell(("undone", "because", "money"), "order_again"),
+    "declined_autenticacao": CustomerScript(("undone", "because", "money"), "order_again", ("why_declined",)),
+    "declined_token_vencido": CustomerScript(("undone", "money"), "order_again"),
+    "rejected": CustomerScript(("undone", "because", "money"), "order_again"),
+    "abandoned": CustomerScript(("undone", "because", "money"), "order_again"),
     "no_answer": _IN_DOUBT,
     "not_found_yet": _IN_DOUBT,
 }
 
 
-def tell(verdict: str, money: Money) -> Tell:
+def tell(verdict: str, money: Money) -> CustomerScript:
     """What the customer may know."""
     if verdict in {"undone", "charge_in_doubt"}:
-        return _BY_MONEY.get(money.code, Tell(("undone", "money"), "order_again"))
+        return _BY_MONEY.get(money.code, CustomerScript(("undone", "money"), "order_again"))
     if verdict == "confirmed" and money.state in {"refunding", "refunded"}:
-        return Tell(("confirmed", "money"), asked=("on_the_bill", "not_found"))
+        return CustomerScript(("confirmed", "money"), asked=("on_the_bill", "not_found"))
     if verdict == "running" and money.code == "awaited":
-        return Tell(("received", "money", "pay_by"), "do_not_repeat")
+        return CustomerScript(("received", "money", "pay_by"), "do_not_repeat")
     found = _BY_VERDICT[verdict]
     if verdict == "not_paid" and money.charged:
         return replace(found, facts=("confirmed", "money"))
     return replace(found, then="we_tell") if verdict == "closed" and money.may_be_held else found
 
 
-def with_shipment(told: Tell, shipment: Shipment | None) -> Tell:
+def with_shipment(told: CustomerScript, shipment: Shipment | None) -> CustomerScript:
     """The same, and how far the warehouse is."""
     if shipment is None or shipment.state not in REPORTED:
         return told

@@ -10,18 +10,22 @@ from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Any, Final, Literal, cast
 
 from handlers.common.json_text import json_object
+from handlers.common.table import Item, integer, optional_integer, optional_text, text
+from handlers.order import row
 from handlers.order.gateway import Method
+from handlers.order.ledger import refunds_from
+from handlers.order.outbox import entries
+from handlers.order.sale import cancellations_from, returns_from
 from handlers.order.status import FINAL, Status, StepName
 from handlers.reconciliation.rows import CASE_ORIGIN
 from handlers.warehouse.shipments import REPORTED
 from infra.ops.orders.history import ASKING, UNNAMED
-from infra.ops.orders.money import money_of
-from infra.ops.phrases.words import clean, clean_sku
+from infra.ops.orders.order import units_of
+from infra.ops.phrases.words import clean
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-    from infra.ops.orders.facts import OrderRow
     from infra.ops.orders.history import Execution, Visit
     from infra.ops.orders.order import Order
 
@@ -65,13 +69,13 @@ class Line:
 def timeline(order: Order) -> list[Line]:
     """Every line, oldest first."""
     # A decision comes before what it set off in the same millisecond.
-    lines = [*_cancellations(order.row), *_decisions(order), *_express(order)]
+    lines = [*_cancellations(order.state.item), *_decisions(order), *_express(order)]
     lines += [line for execution in order.executions for line in _execution(order, execution)]
-    lines += _reconciler(order.row)
-    lines += _warehouse(order.row)
+    lines += _reconciler(order.state.item)
+    lines += _warehouse(order.state.item)
     if not any(order.visits) and not order.only_express:
-        lines += _from_the_row(order.row)
-    accepted = Line(datetime.fromisoformat(order.row["criadoEm"]), "customer", "accepted")
+        lines += _from_the_row(order)
+    accepted = Line(_time(order.state.item, row.CREATED_AT), "customer", "accepted")
     # The API's clock is not the machine's, so the first line is not sorted.
     return [accepted, *sorted(lines, key=lambda line: line.at)]
 
@@ -91,7 +95,7 @@ def _execution(order: Order, execution: Execution) -> Iterator[Line]:
             visit.attempts,
             clean(_error(visit, order)),
             visit.touched or visit.entered,
-            {"method": order.row.get("meio")} if visit.awaited_customer else {},
+            {"method": optional_text(order.state.item, row.METHOD)} if visit.awaited_customer else {},
         )
     if execution.stopped is not None:
         code = "ended" if execution.status == "SUCCEEDED" else "died"
@@ -102,7 +106,8 @@ def _error(visit: Visit, order: Order) -> str:
     """The last error of a visit. Support may not read its name; of the step that failed first, the row has it."""
     if visit.error != UNNAMED or visit is not next((one for one in order.visits if one.failed), None):
         return visit.error
-    return "CartaoRecusadoError" if order.money.code.startswith("declined") else order.row.get("motivo", UNNAMED)
+    reason = optional_text(order.state.item, row.REASON) or UNNAMED
+    return "CartaoRecusadoError" if order.money.code.startswith("declined") else reason
 
 
 def _came_of(visit: Visit, order: Order, execution: Execution) -> str:
@@ -110,8 +115,8 @@ def _came_of(visit: Visit, order: Order, execution: Execution) -> str:
         if visit.answer is not None:
             return "answered"
         if visit.state == StepName.REFUND_PAYMENT:
-            return _undone(order.row)
-        if visit.state == StepName.CHARGE_PAYMENT and order.row.get("meio") == Method.PIX:
+            return _undone(order)
+        if visit.state == StepName.CHARGE_PAYMENT and optional_text(order.state.item, row.METHOD) == Method.PIX:
             return "pix_paid"
         return "recovered" if visit.error else "done"
     if visit is execution.visits[-1] and execution.status == "RUNNING":
@@ -125,9 +130,9 @@ def _came_of(visit: Visit, order: Order, execution: Execution) -> str:
     return "done" if execution.status == "SUCCEEDED" else "interrupted"
 
 
-def _undone(row: OrderRow) -> str:
+def _undone(order: Order) -> str:
     """The step also ends well when there was nothing to undo: only the ledger knows what became of the money."""
-    code = money_of(row).code
+    code = order.money.code
     return code if code in {"set_free", "refunded", "refunding"} else "nothing_refunded"
 
 
@@ -136,13 +141,13 @@ def _undone(row: OrderRow) -> str:
 
 def _decisions(order: Order) -> Iterator[Line]:
     found = [*_from_histories(order)]
-    row = order.row
-    if not found and "decididoEm" in row:
+    item = order.state.item
+    if not found and row.DECIDED_AT in item:
         # The history is gone; the row keeps the last decision.
-        known = {name: row[name] for name in ("responsavel", "justificativa") if name in row}
-        found = [_decision(datetime.fromisoformat(row["decididoEm"]), json_object(row.get("resolucao")) | known)]
+        known = {name: text(item, name) for name in (row.DECIDED_BY, row.DECIDED_WHY) if name in item}
+        found = [_decision(_time(item, row.DECIDED_AT), json_object(optional_text(item, row.DECISION)) | known)]
     yield from found
-    if settled := json_object(row.get("acerto")):
+    if settled := json_object(optional_text(item, row.SETTLEMENT)):
         yield _decision(datetime.fromisoformat(settled["em"]), settled)
 
 
@@ -178,63 +183,67 @@ def _express(order: Order) -> Iterator[Line]:
     if order.own is not None:
         # Its history has every step again, and one approval must not look like two.
         yield Line(order.own.started, "saga", "handed_over")
-    elif not order.expired:
+    elif not order.history_gone:
         resumed = order.selling[0].started if order.selling else None
         yield from (line for line in _dated_steps(order, entered) if resumed is None or line.at < resumed)
 
 
 def _dated_steps(order: Order, entered: datetime) -> Iterator[Line]:
     """The row has no time for the reservation, nor for the capture."""
-    row = order.row
-    if charge := row.get("cobranca"):
-        at = max(entered, moment(charge["em"]))  # the ledger has whole seconds
-        code, details = ("done", {}) if order.authorised else ("recorded", {"ledger": charge["estado"]})
+    item = order.state.item
+    if row.CHARGE in item:
+        at = max(entered, moment(integer(item, row.Charge.FIRST_ATTEMPT)))  # the ledger has whole seconds
+        code, details = ("done", {}) if order.authorised else ("recorded", {"ledger": text(item, row.Charge.STATE)})
         yield Line(at, "saga", code, state=StepName.CHARGE_PAYMENT, details=details)
-    if confirmed := next((one["em"] for one in row.get("eventos", ()) if one["status"] == Status.CONFIRMADO), None):
-        yield Line(datetime.fromisoformat(confirmed), "saga", "done", state=StepName.CONFIRM_ORDER)
-    if "pagoEm" in row:
-        yield Line(datetime.fromisoformat(row["pagoEm"]), "saga", "sold")
+    if confirmed := next((one for one in entries(item) if text(one, row.Event.STATUS) == Status.CONFIRMADO), None):
+        yield Line(_time(confirmed, row.Event.AT), "saga", "done", state=StepName.CONFIRM_ORDER)
+    if row.PAID_AT in item:
+        yield Line(_time(item, row.PAID_AT), "saga", "sold")
 
 
-def _warehouse(row: OrderRow) -> Iterator[Line]:
-    codes = {kind: state.name.lower() for state, kind in REPORTED.items()}
-    for entry in row.get("eventos", ()):
-        if "tipo" in entry and entry["tipo"] in codes:
-            yield Line(datetime.fromisoformat(entry["em"]), "warehouse", codes[entry["tipo"]])
+def _warehouse(item: Item) -> Iterator[Line]:
+    codes: dict[str | None, str] = {kind: state.name.lower() for state, kind in REPORTED.items()}
+    for entry in entries(item):
+        if code := codes.get(optional_text(entry, row.Event.TYPE)):
+            yield Line(_time(entry, row.Event.AT), "warehouse", code)
 
 
-def _cancellations(row: OrderRow) -> Iterator[Line]:
-    for one in (*row.get("cancelamentos", ()), *row.get("devolucoes", ())):
-        details = {
-            "lines": [f"{line['quantidade']} × {clean_sku(line['sku'])}" for line in one["itens"]],
-            "amount": one.get("valorCentavos", 0),
-            "by": clean(one.get("responsavel", "")),
-            "why": clean(one.get("justificativa", "")),
-        }
-        code = f"cancelled_by_{one['origem']}" if "origem" in one else "return_requested"
-        yield Line(datetime.fromisoformat(one["em"]), "customer", code, details=details)
+def _cancellations(item: Item) -> Iterator[Line]:
+    for one in cancellations_from(item):
+        lines = [*map(str, units_of(one.lines))]
+        details = {"lines": lines, "amount": one.amount_cents, "by": clean(one.by), "why": clean(one.why)}
+        yield Line(datetime.fromisoformat(one.accepted_at), "customer", f"cancelled_by_{one.origin}", details=details)
+    for request in returns_from(item):
+        details = {"lines": [*map(str, units_of(request.lines))], "amount": 0, "by": "", "why": ""}
+        yield Line(datetime.fromisoformat(request.requested_at), "customer", "return_requested", details=details)
 
 
-def _reconciler(row: OrderRow) -> Iterator[Line]:
-    sent: dict[str, Any] = row.get("reenvio", {})
-    if sent:
-        yield Line(moment(sent["em"]), "reconciler", "sent_again", details={"times": sent["vezes"]})
-    case: dict[str, Any] = row.get("caso", {})
-    if case.get("origem") == CASE_ORIGIN:
+def _reconciler(item: Item) -> Iterator[Line]:
+    if row.RESENT in item:
+        times = integer(item, row.Resent.TIMES)
+        yield Line(moment(integer(item, row.Resent.AT)), "reconciler", "sent_again", details={"times": times})
+    if optional_text(item, row.Case.ORIGIN) == CASE_ORIGIN:
         # The claim is in whole seconds; the opening is exact, and older where a case is claimed again.
-        at = max(datetime.fromisoformat(case["abertoEm"]), moment(case.get("reivindicadoEm", 0)))
-        yield Line(at, "reconciler", "called_a_person", details={"reason": case.get("motivo", "")})
+        at = max(_time(item, row.Case.OPENED_AT), moment(optional_integer(item, row.Case.CLAIMED_AT) or 0))
+        yield Line(at, "reconciler", "called_a_person", details={"reason": optional_text(item, row.Case.REASON) or ""})
 
 
-def _from_the_row(row: OrderRow) -> Iterator[Line]:
-    entries = [(row["cobranca"], StepName.CHARGE_PAYMENT)] if "cobranca" in row else []
-    entries += [(refund, StepName.REFUND_PAYMENT) for refund in row.get("estornos", {}).values()]
-    for entry, state in entries:
-        yield Line(moment(entry["em"]), "saga", "recorded", state=state, details={"ledger": entry["estado"]})
-    if row.get("caso", {}).get("origem") == "saga":
-        yield Line(datetime.fromisoformat(row["caso"]["abertoEm"]), "saga", "called_a_person_itself")
-    if row["status"] in FINAL:
-        yield Line(datetime.fromisoformat(row["atualizadoEm"]), "saga", "closed", details={"status": row["status"]})
+def _from_the_row(order: Order) -> Iterator[Line]:
+    item = order.state.item
+    if row.CHARGE in item:
+        at, ledger = moment(integer(item, row.Charge.FIRST_ATTEMPT)), text(item, row.Charge.STATE)
+        yield Line(at, "saga", "recorded", state=StepName.CHARGE_PAYMENT, details={"ledger": ledger})
+    for refund in refunds_from(item):
+        at = moment(refund.recorded_at)
+        yield Line(at, "saga", "recorded", state=StepName.REFUND_PAYMENT, details={"ledger": refund.state})
+    if optional_text(item, row.Case.ORIGIN) == "saga":
+        yield Line(_time(item, row.Case.OPENED_AT), "saga", "called_a_person_itself")
+    if order.status in FINAL:
+        yield Line(_time(item, row.UPDATED_AT), "saga", "closed", details={"status": order.status})
+
+
+def _time(item: Item, name: str) -> datetime:
+    return datetime.fromisoformat(text(item, name))
 
 
 def moment(epoch: float) -> datetime:

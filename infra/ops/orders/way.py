@@ -38,7 +38,7 @@ looked, and there was nothing to undo. ``undone``: done at first, and then undon
 
 
 @dataclass(frozen=True)
-class Way:
+class OrderProgress:
     """How far an order got. A station that it did not reach has no mark."""
 
     marks: Mapping[str, Mark]

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
+from handlers.common.table import has
+from handlers.order import row
 from handlers.order.status import Status, StepName
 from handlers.stock.reservations import ReservationState
-from infra.ops.orders.way import BACK, OUT, STATIONS, UNDOES, Way
+from infra.ops.orders.way import BACK, OUT, STATIONS, UNDOES, OrderProgress
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -23,7 +25,7 @@ _NOT_CHARGED: Final = {
 }
 
 
-def way_taken(order: Order, lines: Sequence[Line], *, waits: bool) -> Way:
+def way_taken(order: Order, lines: Sequence[Line], *, waits: bool) -> OrderProgress:
     """How far the order got; ``waits`` if a person must decide. Without a history, its row still tells most of it."""
     steps: dict[str, Mark] = {
         STATIONS[line.state]: mark_of(line) for line in lines if line.execution and line.state in STATIONS
@@ -40,20 +42,20 @@ def way_taken(order: Order, lines: Sequence[Line], *, waits: bool) -> Way:
         turn = ""
         # So may an earlier step, which Express had done already.
         marks |= dict.fromkeys(OUT[: OUT.index("confirm") + 1], "done")
-        sold = order.sold if "cancelamentos" in order.row else not order.running and not waits
-        if sold and "canceladaEm" not in order.row.get("cobranca", {}):
+        sold = order.sold if row.CANCELLATIONS in order.state.item else not order.running and not waits
+        if sold and not has(order.state.item, row.Charge.CANCELLED_AT):
             marks["done"] = "done"
     if order.status is Status.FALHOU_COMPENSADO:
         marks["undone"] = "back"
     for undoing, station in UNDOES.items():
         if marks.get(station) == "done" and marks.get(undoing) == "back":
             marks[station] = "undone"
-    return Way(marks, turn)
+    return OrderProgress(marks, turn)
 
 
 def by_express(order: Order) -> dict[str, Mark]:
     """How far Express may have got, by the row. Where a history has a step too, it knows better."""
-    if order.express_at is None or order.expired:
+    if order.express_at is None or order.history_gone:
         return {}
     if (step := order.next_step) is None:
         return dict.fromkeys(OUT[1:-1], "done")
@@ -102,7 +104,7 @@ def _waits_at(order: Order, marks: Mapping[str, Mark]) -> str:
 
 def _by_the_row(order: Order) -> dict[str, Mark]:
     """What is left of an order after 90 days. The row does not say at which step it turned round."""
-    if not order.expired:
+    if not order.history_gone:
         return {}
     if order.status is Status.CONFIRMADO:
         return dict.fromkeys(OUT, "done")

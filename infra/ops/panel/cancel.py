@@ -9,6 +9,7 @@ from flask import Blueprint, abort, g, redirect, render_template, request, url_f
 
 from handlers.common import host
 from handlers.deciding.decisions import Choice, Progress
+from handlers.order.state import OrderState
 from infra.ops.cancellation.proposal import Proposal, propose, read_sale
 from infra.ops.cases.case_decisions import decisions, may_decide, who_asks
 from infra.ops.errors import CaseRefusedError, UnknownOrderError
@@ -33,7 +34,14 @@ def form(order_id: str, refused: CaseRefusedError | None = None) -> str:
         refused = refused or error
     may = shared(may_decide, seconds=60)
     return render_template(
-        "cancel.html", sale=sale, whole=whole, chosen=chosen, refused=refused, may=may, key=host.new_id()
+        "cancel.html",
+        sale=sale,
+        state=OrderState(sale.item),
+        whole=whole,
+        chosen=chosen,
+        refused=refused,
+        may=may,
+        key=host.new_id(),
     )
 
 
@@ -44,7 +52,7 @@ def confirm(order_id: str) -> Response | tuple[str, int]:
     # A second tap on the button leads to the first one's decision.
     if decisions(stack).read(key) is None:
         sale = _sale(order_id)
-        if sale.version != request.form["seen"]:
+        if OrderState(sale.item).version != request.form["seen"]:
             return form(order_id, CaseRefusedError("changed")), 409
         try:
             _chosen(sale).submit(

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Generator
 
     from infra.ops.deployed_stack import DeployedStack
-    from infra.ops.listing.shelves import Shelf, Span
+    from infra.ops.listing.partitions import IndexPartition, Span
     from infra.ops.panel.doors import Door
     from infra.ops.phrases.words import Words
 
@@ -35,8 +35,8 @@ class Panel:
     readings: Readings = field(default_factory=Readings)
 
     @cached_property
-    def tally(self) -> Callable[[Shelf, Span], Tally]:
-        """The count of a shelf's orders, which goes on from request to request."""
+    def tally(self) -> Callable[[IndexPartition, Span], Tally]:
+        """The count of a partition's orders, which goes on from request to request."""
         return lru_cache(maxsize=128)(partial(Tally, self.stack))
 
     @property

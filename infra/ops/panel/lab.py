@@ -18,7 +18,7 @@ from infra.ops.lab.stories import AMOUNT, BAGS, STORIES, order_of, place, story_
 from infra.ops.orders.facts import Facts
 from infra.ops.orders.money import pay_by
 from infra.ops.orders.order import read_order
-from infra.ops.orders.way import Way
+from infra.ops.orders.way import OrderProgress
 from infra.ops.orders.way_taken import turn_of
 from infra.ops.panel.context import panel, shared, words
 from infra.ops.simulated_gateway import is_switched_off, play_customer, switch_gateway
@@ -103,7 +103,7 @@ def act(order_id: str) -> Response:
 
 def _action(order: Order) -> dict[str, str] | None:
     """What the customer must do. The panel may not read it from the row, so it asks the API, as the order's owner."""
-    deadline, w = pay_by(order.row), words()
+    deadline, w = pay_by(order.state), words()
     if deadline is None or (action := FrontDoor(panel().stack).get(order.order_id).body.get("acao")) is None:
         return None
     code, left = action.get("copiaECola", ""), max(deadline - w.now, timedelta(seconds=1))
@@ -138,7 +138,9 @@ def _page(story: str, scenes: Sequence[Scene], **more: object) -> str:
         stories=STORIES,
         story=story,
         scenes=[(scene, w.say("scene", scene, amount=AMOUNT, bags=bags)) for scene in scenes],
-        way=Way(stage, turn_of(stage), {station: note for station, note in notes.items() if station in stage}),
+        way=OrderProgress(
+            stage, turn_of(stage), {station: note for station, note in notes.items() if station in stage}
+        ),
         amount=amount,
         bags=bags,
         **more,

@@ -11,8 +11,8 @@ from handlers.order.orders import ORDER_ID
 from handlers.saga.sagas import CANCELLATION
 from infra.names import CUSTOMER_INDEX
 from infra.ops.errors import UnknownOrderError
-from infra.ops.listing.glance import Glance, glances
-from infra.ops.listing.shelves import ALWAYS, Shelf, newest
+from infra.ops.listing.items import OrderListItem, list_items
+from infra.ops.listing.partitions import ALWAYS, IndexPartition, newest
 from infra.ops.orders.describe import describe
 from infra.ops.orders.order import read_order
 from infra.ops.orders.way_taken import STATIONS, mark_of
@@ -61,9 +61,9 @@ def show(order_id: str) -> str | tuple[str, int]:
     )
 
 
-def _bought(stack: DeployedStack, customer: str) -> list[Glance]:
+def _bought(stack: DeployedStack, customer: str) -> list[OrderListItem]:
     """A customer's last orders: "two charges" are mostly two orders."""
-    return glances(stack, newest(stack, [Shelf(CUSTOMER_INDEX, customer)], ALWAYS, 6).ids)
+    return list_items(stack, newest(stack, [IndexPartition(CUSTOMER_INDEX, customer)], ALWAYS, 6).ids)
 
 
 def _cancelling(view: OrderView) -> dict[str, str]:

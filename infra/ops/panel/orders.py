@@ -11,9 +11,9 @@ from flask import Blueprint, abort, redirect, render_template, request, url_for
 
 from handlers.order.orders import ORDER_ID
 from infra.ops.cases.case_list import read_cases
-from infra.ops.listing.glance import STEPS, Glance, glances
+from infra.ops.listing.items import STEPS, OrderListItem, list_items
+from infra.ops.listing.partitions import ALWAYS, TABS, Listing, Span, newest, oldest
 from infra.ops.listing.search import search
-from infra.ops.listing.shelves import ALWAYS, TABS, Listing, Span, newest, oldest
 from infra.ops.listing.tally import Count
 from infra.ops.panel.context import beside, shared
 from infra.ops.panel.strip import PERIODS, TIMELESS, counted, span_of, strip_numbers, waiting_orders
@@ -59,7 +59,7 @@ class Choice(NamedTuple):
 class Run(NamedTuple):
     """One line of the list: an order, or several that are folded away."""
 
-    orders: Sequence[Glance]
+    orders: Sequence[OrderListItem]
 
     @property
     def alike(self) -> bool:
@@ -75,10 +75,10 @@ class Run(NamedTuple):
 class Standing(NamedTuple):
     """The orders that the saga works on; the one that has stood the longest comes first."""
 
-    orders: Sequence[Glance]
+    orders: Sequence[OrderListItem]
     more: bool
 
-    def at(self, step: str) -> list[Glance]:
+    def at(self, step: str) -> list[OrderListItem]:
         """Those at a step."""
         return [one for one in self.orders if one.step == step]
 
@@ -98,7 +98,7 @@ def _opened(choice: Choice) -> str | Response:
     listing = _listing(choice)
     if choice.q and len(listing.entries) == 1 and not (listing.rest or choice.until):
         return redirect(url_for("order.show", order_id=listing.ids[0]))
-    found = shared(glances, listing.ids)
+    found = shared(list_items, listing.ids)
     runs = [Run([one]) for one in found]
     if choice.tab == "all" and not choice.q:
         listing = listing.first(sum(len(run.orders) for run in [*_folded(found)][:_LINES]))
@@ -112,7 +112,7 @@ def fresh() -> str:
     choice, top = _choice(), request.args.get("top", "")
     lines = [line.split(".") for line in request.args.get("lines", "").split()]
     ids = tuple(order_id for line in lines for order_id in line if ORDER_ID.fullmatch(order_id))
-    found = {one.order: one for one in shared(glances, ids[: 2 * _MOST])}
+    found = {one.order: one for one in shared(list_items, ids[: 2 * _MOST])}
     runs = [Run(known) for line in lines if (known := [found[order_id] for order_id in line if order_id in found])]
     if choice.q or choice.until or choice.step:
         return _page(choice, runs)
@@ -158,17 +158,17 @@ def _tabs(choice: Choice) -> dict[str, Count]:
 
 
 def _standing(stack: DeployedStack) -> Standing:
-    listings = [oldest(stack, shelf, _MOST) for shelf in TABS["running"]]
-    found = glances(stack, [order_id for listing in listings for order_id in listing.ids])
+    listings = [oldest(stack, partition, _MOST) for partition in TABS["running"]]
+    found = list_items(stack, [order_id for listing in listings for order_id in listing.ids])
     moving = sorted((one for one in found if one.moves), key=lambda one: one.since)
     return Standing(moving, more=any(listing.rest for listing in listings))
 
 
-def _fate(one: Glance) -> tuple[str, ...]:
+def _fate(one: OrderListItem) -> tuple[str, ...]:
     return one.verdict, one.step, one.cause, one.money.code
 
 
-def _folded(found: Iterable[Glance]) -> Iterator[Run]:
+def _folded(found: Iterable[OrderListItem]) -> Iterator[Run]:
     """Of a long run of orders with the same fate, the first few stand for all."""
     for _, group in groupby(found, _fate):
         alike = [*group]

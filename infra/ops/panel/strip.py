@@ -12,7 +12,7 @@ from flask import Blueprint, current_app
 from handlers.common.clock import iso
 from infra.ops.health.alarms_view import ringing_alarms
 from infra.ops.listing.outage import WaitingOrders, waiting_for_gateway
-from infra.ops.listing.shelves import ALWAYS, TABS, Span
+from infra.ops.listing.partitions import ALWAYS, TABS, Span
 from infra.ops.listing.tally import Count
 from infra.ops.panel.context import panel, shared, words
 
@@ -49,7 +49,7 @@ def counted(tab: str, period: str = "today") -> Count:
         return here.readings.get(tally, tally.look, _SECONDS)
 
     with ThreadPoolExecutor() as pool:
-        counts = [*pool.map(look, [here.tally(shelf, span_of(tab, period)) for shelf in TABS[tab]])]
+        counts = [*pool.map(look, [here.tally(partition, span_of(tab, period)) for partition in TABS[tab]])]
     return Count(sum(count.n for count in counts), any(count.more for count in counts))
 
 

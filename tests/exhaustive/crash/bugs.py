@@ -12,8 +12,9 @@ import handlers.capture_payment
 import handlers.charge_payment
 import handlers.confirm_order
 import handlers.payments.refunds
-from handlers.common.table import n, s
+from handlers.common.expressions import Attribute
 from handlers.common.transaction import write_together
+from handlers.order import row
 from handlers.order.errors import ErroInesperado, GatewayIndisponivelError
 from handlers.order.gateway import Payment, PaymentRef, PaymentState, RefundState
 from handlers.order.ledger import ChargeState, LedgerCharge, PaymentLedger
@@ -22,7 +23,7 @@ from handlers.payments.refunds import MoneyState
 from handlers.payments.stripe import Stripe
 from handlers.reconciliation.rows import ReconcilerRows
 from handlers.stock.balances import Release, Stock
-from handlers.stock.reservations import Reservations
+from handlers.stock.reservations import STATE, UNITS, Reservations
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -79,12 +80,8 @@ def _silence_is_cancelled() -> AbstractContextManager[Any]:
 
 def _approves_whatever_was() -> AbstractContextManager[Any]:
     def approve(self: Any, order_id: str, payment: Payment) -> bool:
-        return self._table.update(
-            order_id,
-            update="SET #cobranca.#estado = :aprovada, #cobranca.#capturadoCentavos = :capturado",
-            condition="attribute_exists(#cobranca)",
-            values={":aprovada": {"S": "APROVADA"}, ":capturado": n(payment.taken_cents)},
-        )
+        changes = row.Charge.STATE.set("APROVADA"), row.Charge.CAPTURED.set(payment.taken_cents)
+        return self._table.write(order_id, *changes, when=row.CHARGE.exists)
 
     return patch.object(PaymentLedger, "approve_charge", approve)
 
@@ -122,11 +119,8 @@ def _refunds_without_a_look() -> AbstractContextManager[Any]:
 
 def _refunds_a_confirmed_order() -> AbstractContextManager[Any]:
     def claim(self: Any, order_id: str) -> bool:
-        return self._table.update(
-            order_id,
-            update="SET #status = :novo REMOVE #cartaoToken",
-            condition="attribute_exists(#status)",
-            values={":novo": {"S": "COMPENSANDO"}},
+        return self._table.write(
+            order_id, row.STATUS.set("COMPENSANDO"), row.CARD_TOKEN.remove(), when=row.STATUS.exists
         )
 
     return patch.object(Orders, "mark_compensating", claim)
@@ -142,13 +136,7 @@ def _no_tombstone() -> AbstractContextManager[Any]:
 
 def _reserves_each_time() -> AbstractContextManager[Any]:
     def opening(self: Any, order_id: str, units: Mapping[str, int]) -> Any:
-        made = {"estado": s("ATIVA"), "unidades": {"M": {sku: n(quantity) for sku, quantity in units.items()}}}
-        return self._table.change(
-            order_id,
-            update="SET #estado = :estado, #unidades = :unidades",
-            condition="attribute_not_exists(#expiraEm)",
-            values={f":{name}": value for name, value in made.items()},
-        )
+        return self._table.change(order_id, STATE.set("ATIVA"), UNITS.set(units), when=Attribute("expiraEm").absent)
 
     return patch.object(Reservations, "opening", opening)
 
@@ -156,12 +144,8 @@ def _reserves_each_time() -> AbstractContextManager[Any]:
 def _releases_each_time() -> AbstractContextManager[Any]:
     def release(self: Any, order_id: str) -> Release:
         units = self._reservations.read(order_id).units
-        released = self._reservations._table.change(
-            order_id,
-            update="SET #estado = :liberada REMOVE #ativaDesde",
-            condition="attribute_exists(#estado)",
-            values={":liberada": s("LIBERADA")},
-        )
+        changes = STATE.set("LIBERADA"), Attribute("ativaDesde").remove()
+        released = self._reservations._table.change(order_id, *changes, when=STATE.exists)
         write_together(self._client, [released, *(self._returning(*entry) for entry in units.items())])
         return Release(sum(units.values()))
 
@@ -169,15 +153,15 @@ def _releases_each_time() -> AbstractContextManager[Any]:
 
 
 def _rings_before_it_sends() -> AbstractContextManager[Any]:
-    real = ReconcilerRows.claim
+    real = ReconcilerRows.open_case
 
-    def claim(self: ReconcilerRows, row: Any, *, key: str, reason: Any) -> int | None:
-        at = real(self, row, key=key, reason=reason)
+    def claim(self: ReconcilerRows, order: Any, *, key: str, reason: Any) -> int | None:
+        at = real(self, order, key=key, reason=reason)
         if at is not None:
-            self.mark_notified(row.order_id, key=key, claimed_at=at)
+            self.mark_notified(order.order_id, key=key, claimed_at=at)
         return at
 
-    return patch.object(ReconcilerRows, "claim", claim)
+    return patch.object(ReconcilerRows, "open_case", claim)
 
 
 BUGS: Final = (

@@ -14,9 +14,9 @@ from playwright.sync_api import expect
 
 from handlers.order.listing import customer_code
 from infra.local.processes import choose_port
-from infra.ops.listing import shelves
+from infra.ops.listing import partitions
+from infra.ops.listing.partitions import ALWAYS, TABS, Span, newest
 from infra.ops.listing.search import search
-from infra.ops.listing.shelves import ALWAYS, TABS, Span, newest
 from infra.ops.listing.tally import Count, Tally
 from infra.ops.panel import app
 from infra.ops.panel.server import serve_beside
@@ -144,7 +144,7 @@ def test_enter_opens_the_only_hit_and_lists_several(tab: Page, home: str, shop: 
 def test_a_search_that_gave_up_says_so_and_goes_on(
     tab: Page, home: str, shop: DeployedStack, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(shelves, "_PAGES", 0)
+    monkeypatch.setattr(partitions, "_PAGES", 0)
     put(shop, *crowd(["confirmado"] * 600, NOW))
     tab.goto(f"{home}/?q=-000003")
     expect(tab.get_by_text("A busca foi até")).to_be_visible()

@@ -22,6 +22,7 @@ from infra.ops.cases.human_queue import leased_messages
 from infra.ops.errors import CaseRefusedError, FrontDoorError
 from infra.ops.events.tail import listen
 from infra.ops.inventory.goods import Goods, new_product
+from infra.ops.orders.facts import plain
 from infra.ops.simulated_gateway import play_customer, waiting_order
 from tests.inprocess.cancelling import lines
 from tests.kit.books import items, price_left, restocked, scan
@@ -160,7 +161,8 @@ class Cesta(System):
 
     def send_again(self, order: Order) -> None:
         """The same message the API sends: the stored order without its card."""
-        row = self.bench.facts.order(self.ids[order.index]) or {}
+        state = self.bench.facts.order(self.ids[order.index])
+        row = plain(state.item) if state else {}
         names = ("pedidoId", "itens", "valorCentavos", "criadoEm", "falhas")
         message = json.dumps({name: row[name] for name in names if name in row})
         self.target.sqs.send_message(QueueUrl=self.target.queues["created"], MessageBody=message)

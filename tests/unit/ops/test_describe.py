@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any, cast
 
 import pytest
 
+from handlers.order.state import OrderState
 from handlers.order.status import Status
 from infra.cli import main
 from infra.ops.errors import UnknownOrderError
@@ -33,6 +34,7 @@ from tests.kit.stories import (
     History,
     Story,
     stack_of,
+    typed,
     view_of,
 )
 
@@ -410,13 +412,13 @@ def test_the_transaction_number_is_shown() -> None:
     ],
 )
 def test_a_doubt_is_over_only_where_the_last_look_up_found_nothing(status: str, row: dict[str, Any], code: str) -> None:
-    money = money_of({"status": status, "cobranca": {**DOUBT, "duvidosa": True}, **row})
+    money = money_of(OrderState(typed({"status": status, "cobranca": {**DOUBT, "duvidosa": True}, **row})))
     assert (money.state, money.code) == ("unknown", code)
 
 
 @pytest.mark.parametrize("status", Status)
 def test_what_the_ledger_does_not_say_is_never_nothing(status: Status) -> None:
-    money = money_of({"status": status, "cobranca": {**DOUBT, "estado": "NUNCA_VISTO"}})
+    money = money_of(OrderState(typed({"status": status, "cobranca": {**DOUBT, "estado": "NUNCA_VISTO"}})))
     assert (money.state, money.code, money.charged) == ("unknown", "no_answer", 0)
 
 

@@ -40,4 +40,4 @@ def test_only_a_laptop_has_the_lab(stack: str) -> None:
 def test_whatever_becomes_of_an_order_the_basket_is_called_empty_only_if_it_was_undone(name: str) -> None:
     order = read_order(stack_of(STORIES[name]), ID)
     *_, last = (Words().say("scene", scene, amount=1, bags="") for scene in scenes_of(order))
-    assert ("is empty" in last) == (order.status == "FALHOU_COMPENSADO" and not order.expired)
+    assert ("is empty" in last) == (order.status == "FALHOU_COMPENSADO" and not order.history_gone)

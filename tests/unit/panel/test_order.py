@@ -48,7 +48,9 @@ def test_texts_that_others_wrote_stay_texts() -> None:
     story = STORIES["encerrado"]
     decided = json.dumps({"decisao": "ENCERRAR", "responsavel": HOSTILE, "justificativa": HOSTILE})
     row = {**story.row, "responsavel": HOSTILE, "justificativa": HOSTILE, "resolucao": decided, "motivo": HOSTILE}
-    answer = _get(replace(story, executions=(), row=row | {"itens": [{"sku": HOSTILE, "quantidade": 1}]}))
+    answer = _get(
+        replace(story, executions=(), row=row | {"itens": [{"sku": HOSTILE, "quantidade": 1, "precoCentavos": 1}]})
+    )
     assert answer.text.count("&lt;script&gt;") >= 3
     assert "<script>document" not in answer.text
     assert "<img" not in answer.text

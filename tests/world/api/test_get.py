@@ -72,7 +72,8 @@ def test_each_state_has_its_stage_and_its_message_as_the_contract_says(
 @pytest.mark.parametrize("charge", [None, *ChargeState])
 def test_every_order_has_a_message_that_is_true_about_its_money(status: Status, charge: ChargeState | None) -> None:
     tried = LedgerCharge(charge, "stripe", "pi_1", 1, 0, 0, 0, 1) if charge is not None else None
-    text = message(OrderSummary("p-1", OrderState(status, tried and tried.state), "", "", None, tried))
+    state = OrderState({"status": {"S": status}, **({"cobranca": {"M": {"estado": {"S": charge}}}} if charge else {})})
+    text = message(OrderSummary("p-1", state, "", "", None, tried))
     assert text.endswith(".")
     if "Nada foi cobrado" in text:
         assert charge in (None, ChargeState.RECUSADA, ChargeState.CANCELADA) or status is Status.FALHOU_SEM_RESERVA

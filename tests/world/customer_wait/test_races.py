@@ -273,7 +273,8 @@ def test_an_execution_of_the_released_saga_sells_or_undoes_it(order, action, pai
 @pytest.mark.parametrize("paid", [False, True])
 def test_a_function_that_knows_nothing_of_waiting_sells_or_undoes_it(order, action, paid, monkeypatch):
     shop = Shop(order)
-    monkeypatch.setattr(ledger, "CHARGE_ATTRIBUTES", ("status", "cobranca", "valorCentavos", "cartaoToken"))
+    read, unknown = ledger.PaymentLedger.read_to_charge, {"method": None, "return_url": None, "pay_by": None}
+    monkeypatch.setattr(ledger.PaymentLedger, "read_to_charge", lambda *given: replace(read(*given), **unknown))
     if paid:
         shop.customer(action)
     shop.sold() if paid else shop.ends("FALHOU_COMPENSADO", "CartaoRecusadoError", within=HOUR)

@@ -4,7 +4,6 @@ import pytest
 
 from handlers.deciding.decisions import Choice
 from handlers.domain import wiring
-from handlers.reconciliation.decisions import waiting_since
 from handlers.reconciliation.rows import ReconcilerRows
 from tests.exhaustive.crash.points import every_point
 from tests.gateway.without_fence import WithoutFence
@@ -87,7 +86,7 @@ def test_the_reconciler_gives_a_run_its_time_however_long_the_order_was_queued()
     world.round()
     assert not world.sqs.queues[CREATED].messages
     assert not world.is_case
-    assert waiting_since(ReconcilerRows(world.dynamo.client, ORDERS, now=lambda: world.now).read("p-1")) is None
+    assert ReconcilerRows(world.dynamo.client, ORDERS, now=lambda: world.now).read("p-1").state.case_since is None
 
 
 @pytest.mark.parametrize(

@@ -326,8 +326,12 @@ def test_the_oldest_case_is_measured_by_when_it_was_opened(scene: Scene, capsys:
     assert oldest() == 60, "as old as its last change"
     running("opened", NEEDS_PERSON, caso=opened(600))
     assert oldest() == 600
-    # An order that waits in its execution alone has no case in the row.
-    running("confirmed", Status.CONFIRMADO, atualizadoEm={"S": iso(START - 5000)})
+    running("slow-capture", Status.CONFIRMADO, atualizadoEm={"S": iso(START - 4000)})
+    assert oldest() == 600, "nobody was asked about it"
+    # The saga writes no `caso` when it asks about a confirmed order.
+    asked = {"S": iso(START - 5000)}
+    case = {"esperaDesde": asked, "lista": {"S": "ESPERA"}, "causa": {"S": "ErroInesperado"}}
+    running("confirmed", Status.CONFIRMADO, atualizadoEm=asked, **case)
     scene.reserved("confirmed")
     assert oldest() == 5000
 

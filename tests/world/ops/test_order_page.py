@@ -33,9 +33,8 @@ def test_the_page_says_which_price_changed(shop):
     assert [amount for amount in ("39.90", "70.00") if amount not in shown] == []
 
 
-@pytest.mark.xfail(strict=True, raises=AssertionError, reason="the list takes an unpaid Pix for a card")
 @pytest.mark.usefixtures("offered")
 def test_the_list_of_cases_says_of_an_unpaid_pix_what_its_order_says(shop):
     shop.place(Waiting(faults={"LiberarEstoque": "antes"}))
     shop.wait(3 * HOUR)
-    assert cases(shop)["p-1"].money.code == read_order(shop.target, "p-1").money.code
+    assert cases(shop)["p-1"].money.code == read_order(shop.target, "p-1").money.code == "abandoned"

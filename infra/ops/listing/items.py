@@ -7,28 +7,31 @@ from datetime import datetime
 from typing import TYPE_CHECKING, Any, Final
 
 from handlers.common import host
+from handlers.common.expressions import rendered
+from handlers.common.table import MOST_KEYS, Item, Projection, integer, optional_text, s, text
+from handlers.order import row
+from handlers.order.basket import lines_from
 from handlers.order.status import Status
-from handlers.order.waiting import Wait, waits_for
+from handlers.stock import reservations
 from handlers.stock.reservations import ReservationState
 from infra.ops.errors import OpsError
 from infra.ops.orders.cancellations import verdict_after_sale
 from infra.ops.orders.describe import VERDICTS
-from infra.ops.orders.facts import migrated, plain
+from infra.ops.orders.facts import migrated
 from infra.ops.orders.money import money_of, pay_by
-from infra.ops.orders.order import Order
+from infra.ops.orders.order import units_of
 from policies.people import LISTED_ATTRIBUTES
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
+    from handlers.order.state import OrderState
+    from handlers.order.waiting import Wait
     from infra.ops.deployed_stack import DeployedStack
-    from infra.ops.orders.facts import OrderRow
     from infra.ops.orders.money import Money
     from infra.ops.orders.order import Units
 
 STEPS: Final = ("reserve", "charge", "confirm", "take", "settle", "refund", "release")
-_BATCH: Final = 100
-"""The most keys that DynamoDB takes at once."""
 _AT_THE_CARD: Final = {
     "CartaoRecusadoError",
     "GatewayIndisponivelError",
@@ -38,7 +41,7 @@ _AT_THE_CARD: Final = {
 
 
 @dataclass(frozen=True)
-class Glance:
+class OrderListItem:
     """One order in a line."""
 
     order: str
@@ -64,66 +67,70 @@ class Glance:
         return bool(self.step) and not self.waits
 
 
-def glances(stack: DeployedStack, ids: Sequence[str]) -> list[Glance]:
+def list_items(stack: DeployedStack, ids: Sequence[str]) -> list[OrderListItem]:
     """Those of the orders that exist, in the same order."""
     ids = [*dict.fromkeys(ids)]
-    rows = {row["pedidoId"]: migrated(row) for row in _items(stack, "orders", ids, LISTED_ATTRIBUTES)}
+    states = {text(item, row.ID): migrated(item) for item in _items(stack, "orders", ids, LISTED_ATTRIBUTES)}
     # Until the gateway has answered once, only the reservation tells how far an order is.
-    early = [order_id for order_id, row in rows.items() if row["status"] == Status.RECEBIDO and "cobranca" not in row]
-    reservations = _items(stack, "reservations", early, ("pedidoId", "estado"))
-    reserved = {one["pedidoId"] for one in reservations if one["estado"] == ReservationState.ACTIVE}
-    return [_glance(rows[order_id], reserved=order_id in reserved) for order_id in ids if order_id in rows]
+    early = [key for key, state in states.items() if state.status is Status.RECEBIDO and row.CHARGE not in state.item]
+    found = _items(stack, "reservations", early, (reservations.ORDER_ID, reservations.STATE))
+    held = {
+        text(one, reservations.ORDER_ID) for one in found if text(one, reservations.STATE) == ReservationState.ACTIVE
+    }
+    return [list_item(states[order_id], reserved=order_id in held) for order_id in ids if order_id in states]
 
 
 def total_amount(stack: DeployedStack, ids: Sequence[str]) -> int:
     """What the orders cost together, in centavos."""
-    return sum(row["valorCentavos"] for row in _items(stack, "orders", ids, ("pedidoId", "valorCentavos")))
+    return sum(integer(item, row.AMOUNT) for item in _items(stack, "orders", ids, (row.ID, row.AMOUNT)))
 
 
-def _items(stack: DeployedStack, table: str, ids: Sequence[str], attributes: Sequence[str]) -> Iterator[OrderRow]:
-    name, names = stack.tables[table], {f"#{attribute}": attribute for attribute in attributes}
-    for start in range(0, len(ids), _BATCH):
-        keys = [{"pedidoId": {"S": order_id}} for order_id in ids[start : start + _BATCH]]
-        asked: Any = {name: {"Keys": keys, "ProjectionExpression": ", ".join(names), "ExpressionAttributeNames": names}}
+def _items(stack: DeployedStack, table: str, ids: Sequence[str], attributes: Sequence[str]) -> Iterator[Item]:
+    """Unlike `Table.read_many`, these reads may lag, cost half as much, and give way to the orders."""
+    name = stack.tables[table]
+    for start in range(0, len(ids), MOST_KEYS):
+        keys = [{row.ID: s(order_id)} for order_id in ids[start : start + MOST_KEYS]]
+        asked: Any = {name: {"Keys": keys, **rendered(read=attributes)}}
         for pause in (0, 0.05, 0.2, 0.8):
             host.sleep(pause)
             answer = stack.dynamodb.batch_get_item(RequestItems=asked)
-            yield from map(plain, answer["Responses"].get(name, ()))
+            yield from (Projection(item, attributes) for item in answer["Responses"].get(name, ()))
             if not (asked := answer.get("UnprocessedKeys")):
                 break
         else:
             raise OpsError(f"DynamoDB is too busy to read {name}. Try again in a moment.")
 
 
-def _glance(row: OrderRow, *, reserved: bool) -> Glance:
-    status, money = Status(row["status"]), money_of(row)
-    waits = "esperaDesde" in row
-    reached = _reached(row, money, reserved=reserved)
-    step = _step(status, money, reached) if "pendenteDesde" in row else ""
-    return Glance(
-        order=row["pedidoId"],
-        created=datetime.fromisoformat(row["criadoEm"]),
-        customer=row.get("comprador", ""),
-        lines=Order(row, (), None).lines,
-        amount=row["valorCentavos"],
-        verdict=verdict_after_sale(row) or _verdict(status, money, step, waits=waits),
-        cause=row.get("motivo", ""),
+def list_item(state: OrderState, *, reserved: bool) -> OrderListItem:
+    """The order, of which `LISTED_ATTRIBUTES` were read."""
+    item, status, money = state.item, state.status, money_of(state)
+    reached = _reached(state, money, reserved=reserved)
+    step = _step(status, money, reached) if state.pending else ""
+    return OrderListItem(
+        order=state.order_id,
+        created=datetime.fromisoformat(text(item, row.CREATED_AT)),
+        customer=optional_text(item, row.CUSTOMER) or "",
+        lines=units_of(lines_from(item)),
+        amount=integer(item, row.AMOUNT),
+        verdict=verdict_after_sale(state) or _verdict(status, money, step, waits=state.is_case),
+        cause=optional_text(item, row.REASON) or "",
         money=money,
         reached=reached,
         step=step,
-        waits=waits,
-        pay_by=pay_by(row),
-        waits_for=waits_for(row.get("lista")),
-        since=datetime.fromisoformat(row["atualizadoEm"]),
+        waits=state.is_case,
+        pay_by=pay_by(state),
+        waits_for=state.waits_for,
+        since=datetime.fromisoformat(text(item, row.UPDATED_AT)),
     )
 
 
-def _reached(row: OrderRow, money: Money, *, reserved: bool) -> str:
-    if row["status"] == Status.CONFIRMADO:
+def _reached(state: OrderState, money: Money, *, reserved: bool) -> str:
+    if state.status is Status.CONFIRMADO:
         return "take" if money.unpaid else "settle"
-    if reserved or row.get("motivo") in _AT_THE_CARD or money.state == "unknown" or money.turned_down:
+    failed_at_the_card = optional_text(state.item, row.REASON) in _AT_THE_CARD
+    if reserved or failed_at_the_card or money.state == "unknown" or money.turned_down:
         return "charge"
-    return "confirm" if "cobranca" in row else "reserve"
+    return "confirm" if row.CHARGE in state.item else "reserve"
 
 
 def _step(status: Status, money: Money, reached: str) -> str:

@@ -10,7 +10,7 @@ from handlers.common.host import Host, running_on
 from handlers.order.basket import MOST_LINES, OrderLine
 from handlers.order.listing import search_text
 from infra.ops.errors import OpsError
-from infra.ops.listing.glance import glances
+from infra.ops.listing.items import list_items
 from tests.kit.stories import ID, STORIES, FakeAws, row_of, stack_of, typed, view_of
 from tests.tools.scale.usage import size_of
 
@@ -18,7 +18,7 @@ from tests.tools.scale.usage import size_of
 @pytest.mark.parametrize("name", STORIES)
 def test_the_list_says_what_the_page_of_the_order_says(name: str) -> None:
     story, view = STORIES[name], view_of(STORIES[name])
-    (line,) = glances(stack_of(story), [ID])
+    (line,) = list_items(stack_of(story), [ID])
     # A row does not know that its execution died, until the reconciler says so.
     assert line.verdict == {"died": "running"}.get(view.verdict, view.verdict)
     assert line.waits == bool(view.waiting)
@@ -39,7 +39,7 @@ def test_the_list_says_what_the_page_of_the_order_says(name: str) -> None:
     ],
 )
 def test_the_small_drawing_shows_how_far_an_order_got(name: str, reached: str, step: str) -> None:
-    assert [(line.reached, line.step) for line in glances(stack_of(STORIES[name]), [ID])] == [(reached, step)]
+    assert [(line.reached, line.step) for line in list_items(stack_of(STORIES[name]), [ID])] == [(reached, step)]
 
 
 def test_an_order_that_dynamodb_was_too_busy_for_is_never_just_missing() -> None:
@@ -51,9 +51,9 @@ def test_an_order_that_dynamodb_was_too_busy_for_is_never_just_missing() -> None
         running_on(Host(sleep=lambda _: None)),
         patch.object(FakeAws, "batch_get_item", side_effect=[busy, found, *[busy] * 4]),
     ):
-        assert [line.order for line in glances(stack, [ID])] == [ID]
+        assert [line.order for line in list_items(stack, [ID])] == [ID]
         with pytest.raises(OpsError, match="too busy"):
-            glances(stack, [ID])
+            list_items(stack, [ID])
 
 
 def test_the_biggest_basket_costs_the_index_one_write_unit_too() -> None:
