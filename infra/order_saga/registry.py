@@ -51,7 +51,7 @@ def on_stack(saga: Saga, stack: str) -> Saga:
     """The saga as a stack runs it. With 30 retries, the local stack's scenarios would take twice as long."""
     if stack != LOCAL:
         return saga
-    # The emulator shortens retries by itself, but no timeout.
+    # The emulator shortens retries by itself, but no wait for a task token.
     steps = tuple(replace(step, waits=step.waits and replace(step.waits, seconds=2)) for step in saga.steps)
     return replace(saga, steps=steps, times=replace(saga.times, compensation_retries=8))
 

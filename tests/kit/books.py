@@ -84,8 +84,13 @@ def wait_until_settled(bench: Workbench, ids: Collection[str] | None = None) -> 
         waited_for = books.orders if ids is None else ids
         return books if all(_is_settled(books, order_id) for order_id in waited_for) else None
 
+    def under_way() -> str:
+        books = read_books(bench.target)
+        left = [order_id for order_id in (books.orders if ids is None else ids) if not _is_settled(books, order_id)]
+        return "; ".join(f"{order_id}: {bench.where(order_id)}" for order_id in left)
+
     # Looking reads every row: ten times a second would slow the stack down.
-    return bench.wait("every order ended", settled, lambda: "some are still under way", seconds=300, every=0.5)
+    return bench.wait("every order ended", settled, under_way, every=0.5)
 
 
 def _is_settled(books: Books, order_id: str) -> bool:

@@ -99,7 +99,7 @@ def test_a_person_is_told_of_each_payment_that_no_gateway_would_void(stack, prox
 def test_the_other_designs_keep_the_money_of_a_charge_whose_answer_was_lost(
     stack: EmbeddedStack, proxy: FaultProxy, design: type[PlainSaga | OneFunction]
 ) -> None:
-    outcome = run(design(stack, proxy.url), CALM, patience=20)  # longer than its cold starts on a busy machine
+    outcome = run(design(stack, proxy.url), CALM, patience=0)  # once it is idle, nobody comes to mend anything
     (broken,) = (order for order in CALM.orders if order.card == "tok-500-cobrado")
     assert {harm: len(ids) for harm, ids in outcome.verdict.harms.items() if ids} == {Harm.MONEY: 1}, outcome.traces
     assert len(outcome.verdict.early) == 2, "they take the money first, as their guides do"

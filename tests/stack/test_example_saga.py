@@ -14,11 +14,12 @@ from infra.local.aws.deploy import deploy
 from infra.local.aws.emulator import configure, start_emulator
 from infra.local.processes import Guardian, choose_port
 from infra.names import PROJECT
+from infra.patience import WAIT_SECONDS
 
 EXAMPLE = ROOT / "docs" / "examples" / "deploy"
 
 
-class Shop:
+class DeployedExample:
     def __init__(self, aws, config):
         self.aws = aws
         self.outputs = deploy(aws, config, lambda: runpy.run_path(str(EXAMPLE / "__main__.py")) and None).outputs
@@ -28,7 +29,7 @@ class Shop:
         subprocess.run([*command, json.dumps(order)], env=self.aws.environment(), check=True)
 
     def row(self, order_id, status):
-        deadline, key = time.monotonic() + 60, {"orderId": {"S": order_id}}
+        deadline, key = time.monotonic() + WAIT_SECONDS, {"orderId": {"S": order_id}}
         while True:
             item = self.aws.client("dynamodb").get_item(TableName=self.outputs["table"], Key=key)["Item"]
             if item["status"]["S"] == status:
@@ -38,7 +39,7 @@ class Shop:
 
 
 @pytest.fixture(params=["own queue", "shared queue"])
-def shop(request, tmp_path):
+def example(request, tmp_path):
     with Guardian() as guardian:
         aws = start_emulator(guardian, choose_port(None, option="--aws-port"), iam=True)
         configure(aws, wait_scale=0.001)
@@ -46,32 +47,32 @@ def shop(request, tmp_path):
         if request.param == "shared queue":
             config[f"{PROJECT}:queueUrl"] = aws.client("sqs").create_queue(QueueName="everybody")["QueueUrl"]
         with chdir(tmp_path):
-            deployed = Shop(aws, config)
+            deployed = DeployedExample(aws, config)
         yield deployed
 
 
-def test_it_sells_compensates_and_takes_a_person_s_answer(shop):
-    shop.start(orderId="sold", paymentMethod="pm_1")
-    assert shop.row("sold", "DONE") == {"stock": "RESERVED", "payment": "CHARGED"}
-    shop.start(orderId="declined")
-    assert shop.row("declined", "UNDONE") == {"stock": "RELEASED", "reason": "CardRefusedError"}
+def test_it_sells_compensates_and_takes_a_person_s_answer(example):
+    example.start(orderId="sold", paymentMethod="pm_1")
+    assert example.row("sold", "DONE") == {"stock": "RESERVED", "payment": "CHARGED"}
+    example.start(orderId="declined")
+    assert example.row("declined", "UNDONE") == {"stock": "RELEASED", "reason": "CardRefusedError"}
 
-    functions, sqs = shop.aws.client("lambda"), shop.aws.client("sqs")
+    functions, sqs = example.aws.client("lambda"), example.aws.client("sqs")
     late = functions.invoke(FunctionName="Order-local-RefundCard", Payload='{"orderId": "sold"}')
     assert json.load(late["Payload"])["errorType"] == "ParcelLeftError"
 
     for task in ("TellWarehouse", "ReleaseStock"):
         functions.delete_function(FunctionName=f"Order-local-{task}")
-    shop.start(orderId="stuck", paymentMethod="pm_1")
-    assert shop.row("stuck", "NEEDS_PERSON").items() >= {"stock": "RESERVED", "payment": "REFUNDED"}.items()
+    example.start(orderId="stuck", paymentMethod="pm_1")
+    assert example.row("stuck", "NEEDS_PERSON").items() >= {"stock": "RESERVED", "payment": "REFUNDED"}.items()
     [queue] = sqs.list_queues()["QueueUrls"]
     [message] = sqs.receive_message(QueueUrl=queue, WaitTimeSeconds=20)["Messages"]
     case = json.loads(message["Body"])
     assert (case["saga"], case["orderId"]) == ("Order-local", "stuck")
     answer = json.dumps({"decision": "CLOSE", "who": "on-call", "why": "released by hand"})
-    shop.aws.client("stepfunctions").send_task_success(taskToken=case["taskToken"], output=answer)
-    assert shop.row("stuck", "CLOSED")["closedBy"] == "on-call"
+    example.aws.client("stepfunctions").send_task_success(taskToken=case["taskToken"], output=answer)
+    assert example.row("stuck", "CLOSED")["closedBy"] == "on-call"
 
-    alarms = shop.aws.client("cloudwatch").describe_alarms()["MetricAlarms"]
-    watched = {alarm["MetricName"] for alarm in alarms if alarm["AlarmActions"] == [shop.outputs["alerts"]]}
+    alarms = example.aws.client("cloudwatch").describe_alarms()["MetricAlarms"]
+    watched = {alarm["MetricName"] for alarm in alarms if alarm["AlarmActions"] == [example.outputs["alerts"]]}
     assert watched >= {"ExecutionsFailed", "ExecutionsAborted", "ExecutionsTimedOut"}

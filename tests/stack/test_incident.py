@@ -41,14 +41,16 @@ HOSTILE: Final = 'Pix </textarea><img src=x> "812"'
 
 
 @dataclass(frozen=True)
-class Shop:
+class Panels:
+    """One stack's panel, served once with each role's rights."""
+
     bench: Workbench
     browser: BrowserContext
-    panels: dict[str, str]
+    addresses: dict[str, str]
 
     def open(self, role: str, path: str = "/cases/") -> Page:
         page = self.browser.new_page()
-        page.goto(self.panels[role] + path)
+        page.goto(self.addresses[role] + path)
         return page
 
     def cases(self, sku: str, *names: str) -> list[str]:
@@ -62,7 +64,7 @@ class Shop:
 
 
 @pytest.fixture(scope="module")
-def running() -> Iterator[Shop]:
+def running() -> Iterator[Panels]:
     with EmbeddedStack.start(time_scale=WAIT_SCALE) as stack, opened() as browser:
         target = embedded(stack.endpoints())
         policies, panels = policies_of(target.name, target.region, target.account), dict[str, str]()
@@ -72,11 +74,11 @@ def running() -> Iterator[Shop]:
         context = browser.new_context(locale="pt-BR", viewport={"width": NARROW, "height": 800})
         context.set_default_timeout(PATIENCE)
         expect.set_options(timeout=PATIENCE)
-        yield Shop(Workbench(target), context, panels)
+        yield Panels(Workbench(target), context, panels)
 
 
 @pytest.fixture
-def shop(running: Shop) -> Iterator[Shop]:
+def panels(running: Panels) -> Iterator[Panels]:
     yield running
     switch_gateway(running.bench.target, up=True)
     for page in running.browser.pages:
@@ -90,11 +92,11 @@ def press(target: Locator) -> None:
         target.page.keyboard.press("Enter")
 
 
-def test_on_call_decides_a_group_by_keyboard_goes_back_to_sleep_and_the_alarm_stops(shop: Shop) -> None:
-    bench, sku = shop.bench, shop.bench.stock_sku("group")
-    ids = shop.cases(sku, "g1", "g2")
+def test_on_call_decides_a_group_by_keyboard_goes_back_to_sleep_and_the_alarm_stops(panels: Panels) -> None:
+    bench, sku = panels.bench, panels.bench.stock_sku("group")
+    ids = panels.cases(sku, "g1", "g2")
     switch_gateway(bench.target, up=False)
-    page = shop.open("operator")
+    page = panels.open("operator")
     expect(page.locator("h1")).to_contain_text("2 clientes esperam R$ 280,00 de volta.")
     expect(page.locator("#alarms")).to_contain_text("compensacao-pendente")
     assert flaws(page) == []
@@ -105,7 +107,7 @@ def test_on_call_decides_a_group_by_keyboard_goes_back_to_sleep_and_the_alarm_st
 
     # One more case arrives before the button is pressed.
     switch_gateway(bench.target, up=True)
-    ids += shop.cases(sku, "g3")
+    ids += panels.cases(sku, "g3")
     switch_gateway(bench.target, up=False)
     waiting = bench.post(bench.order("meets-the-outage", bench.stock_sku("waiting")))
     bench.wait(
@@ -122,23 +124,23 @@ def test_on_call_decides_a_group_by_keyboard_goes_back_to_sleep_and_the_alarm_st
     address = page.url
     page.close()
 
-    colleague = shop.open("support")
+    colleague = panels.open("support")
     expect(colleague.locator(".face")).to_contain_text(re.compile("Esperando o gateway.*gateway fora", re.DOTALL))
     assert colleague.locator("main button").count() == 0
     assert flaws(colleague) == []
     assert [bench.row(order_id).get("responsavel") for order_id in ids] == [None] * 3
     colleague.goto(address)
     switch_gateway(bench.target, up=True)
-    expect(colleague.locator("h1")).to_have_text("3 pedidos desfeitos, R$ 420,00 ao todo.", timeout=3 * PATIENCE)
+    expect(colleague.locator("h1")).to_have_text("3 pedidos desfeitos, R$ 420,00 ao todo.")
     assert {(bench.row(one)["status"], bench.facts.held(one)) for one in ids} == {(Status.FALHOU_COMPENSADO, 0)}
     assert bench.free_units(sku) == INITIAL_STOCK
-    expect(colleague.locator("#alarms")).not_to_contain_text("compensacao-pendente", timeout=3 * PATIENCE)
+    expect(colleague.locator("#alarms")).not_to_contain_text("compensacao-pendente")
 
 
-def test_a_case_is_closed_only_with_its_debts_named_and_they_are_listed_until_settled(shop: Shop) -> None:
-    bench, sku = shop.bench, shop.bench.stock_sku("debt")
-    (order_id,) = shop.cases(sku, "d1")
-    page = shop.open("operator", f"/orders/{order_id}")
+def test_a_case_is_closed_only_with_its_debts_named_and_they_are_listed_until_settled(panels: Panels) -> None:
+    bench, sku = panels.bench, panels.bench.stock_sku("debt")
+    (order_id,) = panels.cases(sku, "d1")
+    page = panels.open("operator", f"/orders/{order_id}")
     page.get_by_role("link", name="Abrir o caso").click()
     page.get_by_role("radio", name="Encerrar").check()
     page.get_by_label("Por quê?").fill(HOSTILE)
@@ -159,18 +161,18 @@ def test_a_case_is_closed_only_with_its_debts_named_and_they_are_listed_until_se
     assert bench.free_units(sku) == INITIAL_STOCK
 
 
-def test_support_sees_a_case_and_cannot_decide_it_and_two_taps_decide_once(shop: Shop) -> None:
-    bench = shop.bench
-    (order_id,) = shop.cases(bench.stock_sku("taps"), "t1")
+def test_support_sees_a_case_and_cannot_decide_it_and_two_taps_decide_once(panels: Panels) -> None:
+    bench = panels.bench
+    (order_id,) = panels.cases(bench.stock_sku("taps"), "t1")
     path = f"/cases/?order={order_id}"
-    expect(shop.open("support", "/").locator("#attention")).to_contain_text("Clientes sem o dinheiro de volta")
-    assert shop.open("support", path).locator("main :is(form, .btn)").count() == 0
-    page = shop.open("operator", path)
+    expect(panels.open("support", "/").locator("#attention")).to_contain_text("Clientes sem o dinheiro de volta")
+    assert panels.open("support", path).locator("main :is(form, .btn)").count() == 0
+    page = panels.open("operator", path)
     assert task_token(bench.target, order_id) not in page.content()
     form = page.locator("#decide").evaluate("form => Object.fromEntries(new FormData(form))") | {"why": "de novo"}
 
     def post(role: str, **changed: str) -> int:
-        origin = shop.panels[role]
+        origin = panels.addresses[role]
         return page.request.post(origin + path, form=form | changed, headers={"Origin": origin}, max_redirects=0).status
 
     assert (post("support"), post("operator", token=""), post("operator", seen="")) == (403, 403, 409)
@@ -179,8 +181,8 @@ def test_support_sees_a_case_and_cannot_decide_it_and_two_taps_decide_once(shop:
     assert post("operator", key=str(uuid.uuid4())) == 409
 
 
-def test_the_runbook_can_be_read_on_a_phone_and_its_links_lead_somewhere(shop: Shop) -> None:
-    page = shop.open("operator", "/runbook")
+def test_the_runbook_can_be_read_on_a_phone_and_its_links_lead_somewhere(panels: Panels) -> None:
+    page = panels.open("operator", "/runbook")
     links = page.locator("article a:not([href^=https])")
     assert links.count() > 20
     assert links.evaluate_all("links => links.map(a => a.hash).filter(to => !document.querySelector(to))") == []

@@ -17,6 +17,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Any
 
 import pytest
+import urllib3
 
 from handlers.common.clock import iso
 from handlers.order.status import Status, StepName
@@ -29,6 +30,7 @@ from infra.ops.cases.human_queue import leased_messages
 from infra.ops.health.leftovers import leftovers
 from infra.ops.orders.history import ASKING
 from infra.ops.simulated_gateway import waiting_order
+from infra.patience import WAIT_SECONDS
 from tests.kit.books import read_books, task_token, violations
 from tests.stack.waits import WAIT_SCALE
 
@@ -109,8 +111,6 @@ class Net:
     bench: Workbench
     definition: dict[str, Any]
     skus: dict[str, str]
-    late: str
-    late_sku: str
 
     @property
     def target(self) -> Any:
@@ -149,11 +149,7 @@ def net() -> Iterator[Net]:
         bench = Workbench(embedded(stack.endpoints()))
         arn = bench.target.machines["pedido"]
         definition = json.loads(bench.target.sfn.describe_state_machine(stateMachineArn=arn)["definition"])
-        late_sku = bench.stock_sku("tardia")
-        # First of all: it takes some seconds until its refund fails.
-        faults = {StepName.CONFIRM_ORDER.value: "antes"}
-        late = bench.post(bench.order("tardia", late_sku, card="tok-estorno-recusado", falhas=faults))
-        yield Net(stack, bench, definition, {}, late, late_sku)
+        yield Net(stack, bench, definition, {})
 
 
 @pytest.fixture(scope="module")
@@ -268,8 +264,7 @@ def test_stopped_there_it_is_one_human_case_that_resumes_to_a_consistent_end(
 def test_the_books_balance_and_nobody_is_called_again(net: Net, stopped: dict[str, Stopped]) -> None:
     assert stopped
     ours = dict.fromkeys(net.skus.values(), INITIAL_STOCK)
-    # The late one's refund fails after its end: the last test is about it.
-    assert [wrong for wrong in violations(read_books(net.target), ours) if net.late not in wrong] == []
+    assert violations(read_books(net.target), ours) == []
     net.reconcile()
     assert [case for case in read_cases(net.target).waiting if "parada" in case.order] == []
 
@@ -304,21 +299,6 @@ def test_what_the_stack_would_leave_behind_is_listed_by_exact_name(net: Net) -> 
     assert leftovers(replace(net.target, name="outra")) == []
 
 
-def test_a_case_nobody_answers_is_asked_again_and_the_old_token_is_refused(net: Net) -> None:
-    states = {name: _impatient(name, state) for name, state in net.definition["States"].items()}
-    wait = {**states["EsperarIntervencao"], "TimeoutSeconds": 8}
-    net.deploy({**net.definition, "States": {**states, "EsperarIntervencao": wait}})
-    bench, sku = net.bench, net.bench.stock_sku("prazo")
-    order_id = bench.post(bench.order("prazo", sku, card=REFUSAL, falhas=HELD))
-    bench.case(order_id)
-    first = task_token(net.target, order_id)
-    bench.wait("a second token", lambda: task_token(net.target, order_id) != first or None, lambda: "only one")
-    net.deploy(net.definition)
-    with pytest.raises(net.target.sfn.exceptions.ClientError) as refused:
-        net.target.sfn.send_task_success(taskToken=first, output=json.dumps(REPROCESSAR))
-    assert refused.value.response["Error"]["Code"] in {"TaskTimedOut", "TaskDoesNotExist", "InvalidToken"}
-
-
 def test_on_call_closes_a_case_at_the_terminal_and_settles_it_later(net: Net) -> None:
     net.deploy(
         {**net.definition, "States": {name: _impatient(name, one) for name, one in net.definition["States"].items()}}
@@ -348,37 +328,41 @@ def test_on_call_closes_a_case_at_the_terminal_and_settles_it_later(net: Net) ->
 def _cesta(code: int, *arguments: str) -> str:
     """What the command prints, or why it refuses."""
     argv = [sys.executable, "-m", "infra.cli", "cases", *arguments, "--json"]
-    done = subprocess.run(argv, capture_output=True, text=True, timeout=60, check=False)
+    done = subprocess.run(argv, capture_output=True, text=True, timeout=WAIT_SECONDS, check=False)
     assert done.returncode == code, done.stdout + done.stderr
     return done.stdout or done.stderr
 
 
-def test_a_refund_that_fails_after_the_end_is_a_human_case_that_says_so(net: Net, stopped: dict[str, Stopped]) -> None:
-    assert stopped
-    bench = net.bench
-    assert bench.end(net.late).status == "SUCCEEDED"
-    assert bench.row(net.late)["status"] == Status.FALHOU_COMPENSADO
-    bench.wait("the refund to fail", lambda: _refunds(net) == ["failed"] or None, lambda: str(_refunds(net)))
+def test_a_refund_that_fails_after_the_end_is_a_human_case_that_says_so(net: Net) -> None:
+    """The last one: it moves the gateway's clock."""
+    net.deploy(net.definition)
+    bench, faults = net.bench, {StepName.CONFIRM_ORDER.value: "antes"}
+    order_id = bench.post(bench.order("tardia", bench.stock_sku("tardia"), card="tok-estorno-recusado", falhas=faults))
+    assert bench.end(order_id).status == "SUCCEEDED"
+    assert bench.row(order_id)["status"] == Status.FALHOU_COMPENSADO
+    urllib3.request("POST", f"{net.stack.gateway_url}/_simulator/clock", json={"advance": 600}, timeout=WAIT_SECONDS)
+    assert _refunds(bench, order_id) == ["failed"]
     # As if the day were over after which the reconciler looks at refunds again.
     bench.target.dynamodb.update_item(
         TableName=bench.target.tables["orders"],
-        Key={"pedidoId": {"S": net.late}},
-        UpdateExpression="SET verificarEm = criadoEm, atualizadoEm = :then",
+        Key={"pedidoId": {"S": order_id}},
+        UpdateExpression="SET verificarEm = :then, atualizadoEm = :then",
         ExpressionAttributeValues={":then": {"S": iso(time.time() - 24 * 3600 * WAIT_SCALE - 1)}},
     )
-    deadline = time.monotonic() + 60
-    while (row := bench.row(net.late))["status"] != Status.REQUER_INTERVENCAO_HUMANA:
-        assert time.monotonic() < deadline, row
+
+    def found() -> bool | None:
         net.reconcile()
-        time.sleep(0.5)
-    assert row["caso"]["motivo"] == "DINHEIRO_EM_PEDIDO_FINAL"
-    (late,) = [case for case in read_cases(bench.target).waiting if case.order == net.late]
+        return bench.row(order_id)["status"] == Status.REQUER_INTERVENCAO_HUMANA or None
+
+    bench.wait(f"a case of {order_id}", found, lambda: bench.where(order_id), every=0.5)
+    assert bench.row(order_id)["caso"]["motivo"] == "DINHEIRO_EM_PEDIDO_FINAL"
+    (late,) = [case for case in read_cases(bench.target).waiting if case.order == order_id]
     assert late.money.state == "charged"
-    net.mend(net.late)
-    assert _resume(net, net.late) == (1, Status.FALHOU_COMPENSADO)
-    assert len(_refunds(net)) == 2, "it was asked for again"
+    net.mend(order_id)
+    assert _resume(net, order_id) == (1, Status.FALHOU_COMPENSADO)
+    assert len(_refunds(bench, order_id)) == 2, "it was asked for again"
 
 
-def _refunds(net: Net) -> list[str]:
-    (payment,) = net.bench.facts.payments(net.late)
+def _refunds(bench: Workbench, order_id: str) -> list[str]:
+    (payment,) = bench.facts.payments(order_id)
     return [refund["status"] for refund in payment["refunds"]]

@@ -101,7 +101,7 @@ def test_a_slow_mark_in_an_everyday_folder_is_refused_since_no_command_would_run
     ("nodeid", "unit"),
     [
         ("tests/stack/orders/test_cli.py::test_it[a::b]", "tests/stack/orders"),
-        ("tests/stack/orders/test_proofs.py::test_it", "tests/stack/orders"),
+        ("tests/stack/orders/test_tokens.py::test_it", "tests/stack/orders"),
         ("tests/stack/scrap/test_exhibits.py::test_it", "tests/stack/scrap"),
         ("tests/stack/conformance/test_differences.py::test_it", "tests/stack/conformance"),
         ("tests/stack/test_campaign.py::test_it", "tests/stack/test_campaign.py"),

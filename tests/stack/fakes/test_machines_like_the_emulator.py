@@ -17,6 +17,7 @@ import pytest
 from infra.local.running import on_emulator
 from infra.ops.orders.history import read_execution
 from infra.order_saga.definition import ORDER_SAGA
+from infra.patience import WAIT_SECONDS
 from sagaproof import compile_resumption
 from tests.inprocess.functions import HUMAN, ORDERS, RESOURCES, RESUMPTION
 from tests.inprocess.world import MINUTE, World
@@ -42,7 +43,6 @@ _ORDER = {
 _CLOSE = {"decisao": "ENCERRAR", "responsavel": "ana", "justificativa": "acertado à mão"}
 _NAMING = {**_CLOSE, "pendencias": ["estoque"]}
 _TIMES = {"atualizadoEm", "decididoEm", "verificarEm"}
-_DEADLINE = 60.0
 
 _CASE = {"caso": {"M": {"origem": {"S": "saga"}, "abertoEm": {"S": "2026-07-25T17:21:00.000Z"}}}}
 
@@ -133,7 +133,7 @@ def _on_the_emulator(
 
 
 def _next_token(aws: AwsLocal, used: str) -> str:
-    until = time.monotonic() + _DEADLINE
+    until = time.monotonic() + WAIT_SECONDS
     while (token := task_token(on_emulator(aws), "p-1", ORDERS)) == used:
         assert time.monotonic() < until, "the execution does not wait"
         time.sleep(0.05)
@@ -142,7 +142,7 @@ def _next_token(aws: AwsLocal, used: str) -> str:
 
 def _received(aws: AwsLocal, queue: str) -> dict[str, Any]:
     sqs: Any = aws.client("sqs")
-    until = time.monotonic() + _DEADLINE
+    until = time.monotonic() + WAIT_SECONDS
     while time.monotonic() < until:
         for message in sqs.receive_message(QueueUrl=queue, WaitTimeSeconds=1).get("Messages", []):
             sqs.delete_message(QueueUrl=queue, ReceiptHandle=message["ReceiptHandle"])
@@ -151,7 +151,7 @@ def _received(aws: AwsLocal, queue: str) -> dict[str, Any]:
 
 
 def _ended(stack: DeployedStack, arn: str) -> Any:
-    until = time.monotonic() + _DEADLINE
+    until = time.monotonic() + WAIT_SECONDS
     while time.monotonic() < until:
         execution = read_execution(stack, arn)
         if execution is not None and execution.status != "RUNNING":

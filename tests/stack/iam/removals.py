@@ -2,15 +2,19 @@
 
 from __future__ import annotations
 
+import json
+from contextlib import contextmanager
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Final
 
 from handlers.order.status import Status, StepName
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Generator, Mapping
 
-__all__ = ["NOT_TRIED", "REMOVALS", "SLICE", "Removal"]
+    from infra.local.stack import EmbeddedStack
+
+LOCAL: Final = "cesta-local"
 
 _CONFIRMATION_FAILS: Final = {"falhas": {StepName.CONFIRM_ORDER.value: "antes"}}
 
@@ -154,3 +158,34 @@ NOT_TRIED: Final = {
     ("cobrar-pagamento", "gateway/*/consulta"): "only for a charge whose answer was lost: tests/world/handlers",
 }
 """Permissions of the functions whose loss no order of the campaign would notice, and who shows that they are needed."""
+
+
+@contextmanager
+def without(enforced: EmbeddedStack, removal: Removal) -> Generator[None]:
+    """The role without the permission, for the block."""
+    iam = enforced.aws.client("iam")
+    role, name = f"{LOCAL}-{removal.role}-role", f"{LOCAL}-{removal.role}"
+    policy: Any = iam.get_role_policy(RoleName=role, PolicyName=name)["PolicyDocument"]
+    whole = policy if isinstance(policy, str) else json.dumps(policy)
+    less = json.loads(whole)
+    (statement,) = [one for one in less["Statement"] if one["Sid"] == removal.sid]
+    if removal.resource:
+        statement["Resource"] = [arn for arn in statement["Resource"] if not arn.endswith(removal.resource)]
+    else:
+        statement["Action"] = [action for action in statement["Action"] if action != removal.action]
+    if not statement["Action"] or not statement["Resource"]:
+        less["Statement"].remove(statement)
+    assert len(json.dumps(less)) < len(whole), "nothing was taken away"
+    iam.put_role_policy(RoleName=role, PolicyName=name, PolicyDocument=json.dumps(less))
+    _restart(enforced, name, removal.id)
+    try:
+        yield
+    finally:
+        iam.put_role_policy(RoleName=role, PolicyName=name, PolicyDocument=whole)
+
+
+def _restart(enforced: EmbeddedStack, function: str, mark: str) -> None:
+    """A process keeps the credentials it read; a changed environment is a new process."""
+    client = enforced.aws.client("lambda")
+    variables = client.get_function_configuration(FunctionName=function).get("Environment", {}).get("Variables", {})
+    client.update_function_configuration(FunctionName=function, Environment={"Variables": {**variables, "MARCA": mark}})

@@ -16,8 +16,7 @@ from infra.local.running import on_emulator
 from infra.ops.doctor import orders, product
 from infra.order_saga.permissions import policies_of
 from tests.stack.callers import called_by
-from tests.stack.iam.removals import REMOVALS
-from tests.stack.iam.test_removals import without
+from tests.stack.iam.removals import REMOVALS, without
 
 KEYS = "/cesta-local/gateway/simulator"
 

@@ -9,56 +9,21 @@ from __future__ import annotations
 import json
 import os
 import time
-from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any
 
 import pytest
 
 from handlers.order.status import Status
 from infra.acceptance.workbench import AMOUNT_CENTS, INITIAL_STOCK
-from tests.stack.iam.removals import NOT_TRIED, REMOVALS, SLICE, Removal
+from tests.stack.iam.removals import LOCAL, NOT_TRIED, REMOVALS, SLICE, Removal, without
 
 if TYPE_CHECKING:
-    from collections.abc import Generator
-
     from infra.acceptance.workbench import Workbench
     from infra.local.stack import EmbeddedStack
 
 
 ALL = os.environ.get("CESTA_IAM") == "completo"
 TRIED = [removal for removal in REMOVALS if ALL or removal.id in SLICE]
-LOCAL = "cesta-local"
-
-
-@contextmanager
-def without(enforced: EmbeddedStack, removal: Removal) -> Generator[None]:
-    """The role without the permission, for the block."""
-    iam = enforced.aws.client("iam")
-    role, name = f"{LOCAL}-{removal.role}-role", f"{LOCAL}-{removal.role}"
-    policy: Any = iam.get_role_policy(RoleName=role, PolicyName=name)["PolicyDocument"]
-    whole = policy if isinstance(policy, str) else json.dumps(policy)
-    less = json.loads(whole)
-    (statement,) = [one for one in less["Statement"] if one["Sid"] == removal.sid]
-    if removal.resource:
-        statement["Resource"] = [arn for arn in statement["Resource"] if not arn.endswith(removal.resource)]
-    else:
-        statement["Action"] = [action for action in statement["Action"] if action != removal.action]
-    if not statement["Action"] or not statement["Resource"]:
-        less["Statement"].remove(statement)
-    assert len(json.dumps(less)) < len(whole), "nothing was taken away"
-    iam.put_role_policy(RoleName=role, PolicyName=name, PolicyDocument=json.dumps(less))
-    _restart(enforced, name, removal.id)
-    try:
-        yield
-    finally:
-        iam.put_role_policy(RoleName=role, PolicyName=name, PolicyDocument=whole)
-
-
-def _restart(enforced: EmbeddedStack, function: str, mark: str) -> None:
-    """A process keeps the credentials it read; a changed environment is a new process."""
-    client = enforced.aws.client("lambda")
-    variables = client.get_function_configuration(FunctionName=function).get("Environment", {}).get("Variables", {})
-    client.update_function_configuration(FunctionName=function, Environment={"Variables": {**variables, "MARCA": mark}})
 
 
 @pytest.mark.parametrize("removal", TRIED, ids=lambda removal: removal.id)
@@ -99,7 +64,7 @@ def _wait_for_denial(enforced: EmbeddedStack, bench: Workbench, removal: Removal
         events = logs.filter_log_events(logGroupName=group, startTime=since)["events"]
         return any("AccessDenied" in event.get("message", "") for event in events) or None
 
-    bench.wait(f"AccessDenied no log de {removal.role}", said, lambda: "nada no log")
+    bench.wait(f"AccessDenied in the log of {removal.role}", said, lambda: "no such line")
 
 
 def _assert_safe(bench: Workbench, order: dict[str, Any], sku: str, removal: Removal) -> None:

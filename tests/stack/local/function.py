@@ -18,7 +18,7 @@ FUNCTION = "sample-function"
 
 # What the function does is chosen by its event.
 HANDLER = """
-import importlib.util, os, signal, sys, time
+import importlib.util, os, signal, socket, sys, time
 
 class FooError(Exception):
     pass
@@ -34,6 +34,10 @@ def handler(event, context):
     if action == "sleep":
         time.sleep(event["seconds"])
         return {"pid": os.getpid()}
+    if action == "limits":
+        with socket.socket() as unconnected:
+            unconnected.settimeout(1)
+            return {"socket": unconnected.gettimeout(), "remaining": context.get_remaining_time_in_millis() / 1000}
     if action == "look":
         return {
             "executable": sys.executable,

@@ -17,6 +17,7 @@ import urllib3
 from infra.local.aws.emulator import is_up, start_emulator
 from infra.local.errors import ProcessDiedError
 from infra.local.processes import Guardian, choose_port
+from infra.patience import WAIT_SECONDS
 from tests.stack.local import function
 
 FOREVER_SECONDS = 600
@@ -29,7 +30,7 @@ def run_stack() -> None:
 
     with EmbeddedStack.start() as stack:
         order = {"sku": "sku-abc", "quantidade": 1, "valorCentavos": 14000, "cartaoToken": "tok-ok", "pedidoId": "p-1"}
-        answer = urllib3.request("POST", f"{stack.endpoints()['api']}/pedidos", json=order, timeout=30)
+        answer = urllib3.request("POST", f"{stack.endpoints()['api']}/pedidos", json=order, timeout=WAIT_SECONDS)
         worker = next(process.pid for process in stack.processes() if "awslambdaric" in process.cmdline())
         say({"group": os.getpgid(worker), "run_dir": str(stack.run_dir), "worker": worker, "status": answer.status})
         stack.wait()

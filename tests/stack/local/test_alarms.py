@@ -43,7 +43,7 @@ def states(aws: AwsLocal, prefix: str) -> dict[str, str]:
 
 
 def await_states(aws: AwsLocal, prefix: str, wanted: dict[str, str]) -> None:
-    poll_until(lambda: True if states(aws, prefix) == wanted else None, awaited=f"the states {wanted}", seconds=15)
+    poll_until(lambda: True if states(aws, prefix) == wanted else None, awaited=f"the states {wanted}")
 
 
 def test_an_alarm_rings_for_its_own_queue_and_stops_when_it_is_empty(

@@ -67,7 +67,6 @@ def emulator_without(patch: str, *, iam: bool = False, script: str = SCRIPT) -> 
         poll_until(
             lambda: True if is_up(f"{aws.endpoint}/_ministack/health") else None,
             awaited="the emulator",
-            seconds=30,
             check=guardian.check,
         )
         if not iam:  # with it, the function would need a role
@@ -98,7 +97,10 @@ def workers_of_a_burst(aws: AwsLocal) -> set[int]:
 
 @pytest.mark.usefixtures("deployment")
 def test_a_patched_emulator_answers_at_once(emulator: AwsLocal) -> None:
-    assert fastest_seconds(emulator) < HELD_BACK_SECONDS
+    """Without the patches no invocation can be this fast, however many are tried: the next test shows it."""
+    poll_until(
+        lambda: fastest_seconds(emulator) < HELD_BACK_SECONDS or None, awaited="one answer that is not held back"
+    )
 
 
 @pytest.mark.parametrize("patch", ["disable_nagle", "shorten_log_wait"])

@@ -33,7 +33,7 @@ def failure_of(aws: AwsLocal, machine: str, **event: Any) -> str | None:
     def ended() -> bool | None:
         return True if client.describe_execution(executionArn=execution)["status"] != "RUNNING" else None
 
-    poll_until(ended, awaited="the execution", seconds=30)
+    poll_until(ended, awaited="the execution")
     events = client.get_execution_history(executionArn=execution)["events"]
     return next(item["taskFailedEventDetails"] for item in events if "taskFailedEventDetails" in item).get("error")
 

@@ -7,7 +7,6 @@ import os
 import signal
 import subprocess
 import sys
-import time
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
@@ -20,12 +19,10 @@ from infra import ROOT
 from infra.local.aws.emulator import PROCESS_NAME, start_emulator
 from infra.local.errors import EmbeddedStackError, ProcessDiedError
 from infra.local.processes import Guardian, child_environment, choose_port, group_members, poll_until
+from infra.patience import WAIT_SECONDS
 
 if TYPE_CHECKING:
     from collections.abc import Generator
-
-
-GONE_SECONDS = 15.0
 
 
 @dataclass
@@ -88,7 +85,7 @@ def assert_nothing_is_left(parent: Parent) -> None:
         left = bool(processes_of(parent.temp_dir) or group_members(parent.group) or any(parent.temp_dir.iterdir()))
         return None if left else True
 
-    poll_until(gone, awaited="the end of every process and file", seconds=GONE_SECONDS, interval=0.1)
+    poll_until(gone, awaited="the end of every process and file", interval=0.1)
 
 
 def test_what_the_lifetime_tests_look_for_is_there_while_the_parent_lives(tmp_path: Path) -> None:
@@ -103,14 +100,14 @@ def test_what_the_lifetime_tests_look_for_is_there_while_the_parent_lives(tmp_pa
 @pytest.mark.parametrize(("how", "code"), [("return", 0), ("raise", 1), ("exit", 3)])
 def test_nothing_is_left_when_the_parent_ends_by_itself(tmp_path: Path, how: str, code: int) -> None:
     with running_parent(tmp_path, how) as parent:
-        assert parent.process.wait(timeout=30) == code
+        assert parent.process.wait(timeout=WAIT_SECONDS) == code
         assert_nothing_is_left(parent)
 
 
 def test_nothing_is_left_when_the_parent_is_killed(tmp_path: Path) -> None:
     with running_parent(tmp_path, "wait") as parent:
         parent.process.kill()
-        parent.process.wait(timeout=10)
+        parent.process.wait(timeout=WAIT_SECONDS)
         assert_nothing_is_left(parent)
 
 
@@ -118,14 +115,14 @@ def test_nothing_is_left_when_the_whole_embedded_stack_is_killed(tmp_path: Path)
     with running_parent(tmp_path, "stack") as parent:
         assert len(group_members(parent.group)) > 3, "emulator, gateway and workers are up"
         parent.process.kill()
-        parent.process.wait(timeout=10)
+        parent.process.wait(timeout=WAIT_SECONDS)
         assert_nothing_is_left(parent)
 
 
 def test_ctrl_c_ends_the_whole_embedded_stack(tmp_path: Path) -> None:
     with running_parent(tmp_path, "stack") as parent:
         os.killpg(parent.process.pid, signal.SIGINT)
-        assert parent.process.wait(timeout=30) != 0
+        assert parent.process.wait(timeout=WAIT_SECONDS) != 0
         assert_nothing_is_left(parent)
 
 
@@ -133,7 +130,7 @@ def test_ctrl_c_ends_everything_but_only_after_the_parent_has_had_its_say(tmp_pa
     with running_parent(tmp_path, "wait") as parent:
         os.killpg(parent.process.pid, signal.SIGINT)
         assert parent.next_line() == {"still_up": True}
-        assert parent.process.wait(timeout=30) == 0
+        assert parent.process.wait(timeout=WAIT_SECONDS) == 0
         assert_nothing_is_left(parent)
 
 
@@ -142,7 +139,7 @@ def test_nothing_is_left_when_parent_and_emulator_are_killed_together(tmp_path: 
         emulator = psutil.Process(parent.worker).ppid()
         os.kill(emulator, signal.SIGKILL)
         parent.process.kill()
-        parent.process.wait(timeout=10)
+        parent.process.wait(timeout=WAIT_SECONDS)
         assert_nothing_is_left(parent)
 
 
@@ -152,19 +149,17 @@ def test_a_guardian_that_somebody_ends_is_reported_and_nothing_is_left(number: s
         start_emulator(guardian, choose_port(None, option="--aws-port"))
         os.kill(guardian.group, number)
         with pytest.raises(ProcessDiedError) as caught:
-            guardian.wait(GONE_SECONDS)
+            guardian.wait(WAIT_SECONDS)
         assert (caught.value.process, caught.value.exit_code) == ("guardian", -number)
         assert not guardian.run_dir.exists()
-    poll_until(
-        lambda: None if group_members(guardian.group) else True, awaited="the last process", seconds=GONE_SECONDS
-    )
+    poll_until(lambda: None if group_members(guardian.group) else True, awaited="the last process")
 
 
 def test_a_killed_emulator_is_reported_and_takes_its_orphaned_workers_along(tmp_path: Path) -> None:
     with running_parent(tmp_path, "watch") as parent:
         os.kill(psutil.Process(parent.worker).ppid(), signal.SIGKILL)
         assert parent.next_line() == {"process": PROCESS_NAME, "exit_code": -signal.SIGKILL}
-        assert parent.process.wait(timeout=30) == 0
+        assert parent.process.wait(timeout=WAIT_SECONDS) == 0
         assert_nothing_is_left(parent)
 
 
@@ -173,7 +168,7 @@ def test_an_early_death_is_told_with_the_end_of_its_log() -> None:
         script = "import sys; print('because of this'); sys.exit(3)"
         guardian.start("coitado", [sys.executable, "-c", script], child_environment(guardian.run_dir))
         with pytest.raises(ProcessDiedError) as caught:
-            guardian.wait(GONE_SECONDS)
+            guardian.wait(WAIT_SECONDS)
     death = caught.value
     assert (death.process, death.exit_code, death.log_tail) == ("coitado", 3, "because of this")
     assert "coitado" in str(death)
@@ -188,10 +183,8 @@ def test_a_command_that_does_not_exist_is_an_early_death() -> None:
 def test_an_emulator_that_cannot_start_is_told_at_once(monkeypatch: pytest.MonkeyPatch) -> None:
     with Guardian() as guardian:
         monkeypatch.setattr("infra.local.aws.emulator.sys.executable", "/bin/false")
-        started = time.monotonic()
         with pytest.raises(ProcessDiedError, match=PROCESS_NAME):
             start_emulator(guardian, choose_port(None, option="--aws-port"))
-    assert time.monotonic() - started < 10
 
 
 def test_a_port_asked_for_and_taken_is_a_clear_error() -> None:

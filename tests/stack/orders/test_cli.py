@@ -12,6 +12,7 @@ import pytest
 import urllib3
 
 from infra.local.running import announce
+from infra.patience import WAIT_SECONDS
 
 if TYPE_CHECKING:
     from infra.acceptance.workbench import Workbench
@@ -20,7 +21,11 @@ if TYPE_CHECKING:
 
 def _cesta(*arguments: str) -> subprocess.CompletedProcess[str]:
     return subprocess.run(
-        [sys.executable, "-m", "infra.cli", *arguments], capture_output=True, text=True, timeout=60, check=False
+        [sys.executable, "-m", "infra.cli", *arguments],
+        capture_output=True,
+        text=True,
+        timeout=WAIT_SECONDS,
+        check=False,
     )
 
 
@@ -66,6 +71,6 @@ def test_a_newcomer_gets_the_panel_with_the_local_stack() -> None:
         try:
             assert local.stdout is not None
             panel = json.loads(local.stdout.readline())["panel"]
-            assert urllib3.request("GET", f"{panel}/lab/", timeout=60).status == 200
+            assert urllib3.request("GET", f"{panel}/lab/", timeout=WAIT_SECONDS).status == 200
         finally:
             local.terminate()

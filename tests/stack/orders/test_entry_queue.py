@@ -22,7 +22,7 @@ CLIENTS = 8
 DAY = 24 * 3600
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture
 def own(bench: Workbench) -> Iterator[Workbench]:
     """The stack, with an entry queue whose failures come back at once."""
     fresh = Workbench(bench.target)
@@ -76,7 +76,7 @@ def dead_letters(bench: Workbench, expected: set[str]) -> set[str]:
                 sqs.delete_message(QueueUrl=url, ReceiptHandle=message.get("ReceiptHandle", ""))
         return True if found == expected else None
 
-    bench.wait("the malformed messages in the dead-letter queue", all_there, lambda: f"{len(found)} de {len(expected)}")
+    bench.wait("the malformed messages in the dead-letter queue", all_there, lambda: f"{len(found)} of {len(expected)}")
     return found
 
 
@@ -113,36 +113,38 @@ def test_malformed_messages_end_in_the_dead_letter_queue_and_good_ones_beside_th
     )
 
 
-def test_a_message_that_comes_back_after_its_order_ended_starts_nothing_and_is_done_with(own: Workbench) -> None:
-    sku = own.stock_sku("redirecionada")
-    order_id = own.post(own.order("redirecionada", sku))
-    own.end(order_id)
-    before = (own.row(order_id), own.free_units(sku))
-    send(own, message_of(own, order_id))
-    own.wait(
+def test_a_message_that_comes_back_after_its_order_ended_starts_nothing_and_is_done_with(bench: Workbench) -> None:
+    sku = bench.stock_sku("redirecionada")
+    order_id = bench.post(bench.order("redirecionada", sku))
+    bench.end(order_id)
+    before = (bench.row(order_id), bench.free_units(sku))
+    send(bench, message_of(bench, order_id))
+    bench.wait(
         "an empty entry queue",
-        lambda: True if own.queue_is_empty(own.target.queues["created"]) else None,
-        lambda: "há mensagem na fila",
+        lambda: True if bench.queue_is_empty(bench.target.queues["created"]) else None,
+        lambda: f"{bench.messages_in(bench.target.queues['created'])} messages",
     )
-    assert (own.row(order_id), own.free_units(sku)) == before
-    assert len(own.facts.payments(order_id)) == 1
+    assert (bench.row(order_id), bench.free_units(sku)) == before
+    assert len(bench.facts.payments(order_id)) == 1
 
 
 @pytest.mark.parametrize("by_key", [False, True])
-def test_equal_orders_posted_at_the_same_moment_are_one_execution_and_one_charge(own: Workbench, by_key: bool) -> None:
-    sku = own.stock_sku(f"clique-{by_key}")
-    order = own.order(f"clique-{by_key}", sku)
+def test_equal_orders_posted_at_the_same_moment_are_one_execution_and_one_charge(
+    bench: Workbench, by_key: bool
+) -> None:
+    sku = bench.stock_sku(f"clique-{by_key}")
+    order = bench.order(f"clique-{by_key}", sku)
     if by_key:
         del order["pedidoId"]
     with ThreadPoolExecutor(CLIENTS) as clients:
         posts = [
-            clients.submit(own.front_door.post, order, key=f"clique-{own.run}" if by_key else None)
+            clients.submit(bench.front_door.post, order, key=f"clique-{bench.run}" if by_key else None)
             for _ in range(CLIENTS)
         ]
         replies = [post.result() for post in posts]
     assert [reply.status for reply in replies] == [202] * CLIENTS
     (order_id,) = {reply.body["pedidoId"] for reply in replies}
-    assert own.end(order_id).status == "SUCCEEDED"
-    assert own.row(order_id)["status"] == Status.CONFIRMADO
-    assert len(own.facts.payments(order_id)) == 1
-    assert own.free_units(sku) == INITIAL_STOCK - 1
+    assert bench.end(order_id).status == "SUCCEEDED"
+    assert bench.row(order_id)["status"] == Status.CONFIRMADO
+    assert len(bench.facts.payments(order_id)) == 1
+    assert bench.free_units(sku) == INITIAL_STOCK - 1

@@ -20,6 +20,7 @@ from infra.local.aws.deploy import deploy
 from infra.ops.doctor.events import publishing
 from infra.ops.doctor.findings import Result, Target
 from infra.ops.events.tail import listening
+from infra.patience import WAIT_SECONDS
 from infra.settings import stack_file
 from tests.kit.event_contract import checked
 
@@ -72,7 +73,7 @@ def test_tail_shows_an_order_from_post_to_delivered_and_leaves_nothing_behind(be
     tail = pool.submit(cesta, "tail", "-n", "6", "--order", own.order("entregue", "")["pedidoId"])
     until(bench, "a listener", lambda: any(targets()))
     assert delivered(own).startswith("ENTREGUE")
-    assert {line.split()[1].removeprefix("Pedido") for line in tail.result(60).stdout.splitlines()} == {
+    assert {line.split()[1].removeprefix("Pedido") for line in tail.result(WAIT_SECONDS).stdout.splitlines()} == {
         *("Recebido", "Confirmado", "Pago", "EmSeparacao", "Despachado", "Entregue")
     }
     assert targets() == []

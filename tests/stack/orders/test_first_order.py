@@ -17,6 +17,7 @@ from botocore.credentials import Credentials
 
 from infra import ROOT
 from infra.local.running import announce
+from infra.patience import WAIT_SECONDS
 from tests.kit.markdown import blocks
 
 if TYPE_CHECKING:
@@ -49,7 +50,7 @@ def follow(commands: list[str], api: str, **environment: str) -> str:
         input="sk_test_key\n",
         capture_output=True,
         text=True,
-        timeout=60,
+        timeout=WAIT_SECONDS,
         check=False,
     )
     assert done.returncode == 0, done.stdout + done.stderr

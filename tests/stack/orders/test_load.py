@@ -20,7 +20,6 @@ BACKLOG = 60
 PACE = 15
 """`ordersPerSecond` of the embedded stack (Pulumi.local.yaml)."""
 GOOD = ("CONFIRMADO", "FALHOU_SEM_RESERVA")
-TRANSIENT = {"GatewayIndisponivelError", "ConflitoTransitorioError", "States.Timeout", "Lambda.Unknown"}
 
 
 def test_sixty_orders_at_once_all_end_well_or_find_the_shelf_empty(stack: EmbeddedStack) -> None:
@@ -30,12 +29,10 @@ def test_sixty_orders_at_once_all_end_well_or_find_the_shelf_empty(stack: Embedd
     assert len(outcome.traces.accepted) == AT_ONCE.size
     ended = outcome.traces.status
     bad = [row for row in read_books(cesta.target).orders.values() if ended.get(row["pedidoId"]) not in (None, *GOOD)]
-    # Waits are fifty times shorter here: when the machine stands still for a second, all attempts may be over.
-    assert {row.get("motivo") for row in bad} <= TRANSIENT, bad
+    assert bad == []
     scarce = sorted(AT_ONCE.stock)[:SCARCE]
     in_stock = sum(order.units.keys().isdisjoint(scarce) for order in AT_ONCE.orders)
     assert sum(status == "CONFIRMADO" for status in ended.values()) >= in_stock == 36
-    assert len(bad) <= AT_ONCE.size // 10, bad
     assert "FALHOU_SEM_RESERVA" in ended.values()
     assert not outcome.traces.told
 

@@ -1,6 +1,6 @@
 """Card tokens of the simulated gateway end their orders on the deployed stack as docs/architecture.md says.
 
-`tests/exhaustive/crash` has all tokens, with their real times.
+These need real connections, credentials or processes. `tests/world/crashes` has all tokens, with their real times.
 """
 
 from __future__ import annotations
@@ -53,20 +53,11 @@ CASES = (
     Case("debit-undone", "tok-debito", *_REFUNDED, CONFIRMATION_FAILS),
     Case("slow-bank", "tok-banco-lento", *_PAID),
     Case("refused", "tok-forcar-recusa", *_UNDONE),
-    Case("no-balance", "tok-recusa-saldo", *_UNDONE),
     Case("unknown", "tok-inexistente", *_UNDONE),
-    Case("down", "tok-indisponivel", *_UNDONE),
-    Case("down-twice", "tok-indisponivel-2", *_PAID),
-    Case("hangs", "tok-timeout-sem-cobrar", *_UNDONE),
     Case("charges-and-hangs", "tok-timeout-cobrado", *_PAID),
-    Case("500", "tok-500-sem-cobrar", *_PAID),
     Case("charges-and-500", "tok-500-cobrado", *_PAID),
-    # On a busy machine a late bank may be early enough. With a confirmation that fails, both ways have one end.
-    Case("decides-later", "tok-processando", *_UNDONE, CONFIRMATION_FAILS),
-    Case("late", "tok-cobranca-tardia", *_UNDONE, CONFIRMATION_FAILS),
     Case("capture-lost", "tok-captura-perdida", *_PAID),
     Case("undo-lost", "tok-estorno-perdido", *_UNDONE, CONFIRMATION_FAILS),
-    Case("undo-slow", "tok-estorno-lento-3", *_UNDONE, CONFIRMATION_FAILS),
     Case("dies-after-charging", "tok-ok", *_PAID, {StepName.CHARGE_PAYMENT.value: "morrer:1"}),
     Case("dies-always", "tok-ok", *_UNDONE, {StepName.CHARGE_PAYMENT.value: "morrer"}),
     Case("dies-reserving", "tok-ok", *_PAID, {StepName.RESERVE_STOCK.value: "morrer:1"}),

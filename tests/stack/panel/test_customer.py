@@ -16,15 +16,6 @@ from tests.tools.pictures.sight import NEEDS_CHROMIUM
 pytestmark = NEEDS_CHROMIUM
 
 
-@pytest.fixture(scope="module", autouse=True)
-def _time_to_pay(bench):
-    """These tests look at several pages while an order waits."""
-    client, name = bench.target.client("lambda"), f"{bench.target.names.prefix}-cobrar-pagamento"
-    variables = client.get_function_configuration(FunctionName=name)["Environment"]["Variables"]
-    variables["PAYMENT_WAIT_SECONDS"] = "900"
-    client.update_function_configuration(FunctionName=name, Environment={"Variables": variables})
-
-
 @pytest.fixture
 def checkout(tab, bench):
     """The shop's page, whose server passes /api on."""
@@ -33,7 +24,7 @@ def checkout(tab, bench):
     const end = (order) => document.querySelector("output").append(order?.mensagem ?? "");
     resume("").then(end);</script>"""
 
-    class Shop(BaseHTTPRequestHandler):
+    class PageServer(BaseHTTPRequestHandler):
         def answer(self):
             status, kind, body = 200, "text/html", page.encode()
             if self.path.startswith("/api/"):
@@ -54,7 +45,7 @@ def checkout(tab, bench):
         basket = {"sku": bench.stock_sku("page"), "quantidade": 1, "valorCentavos": AMOUNT_CENTS}
         tab.evaluate("([basket, payment]) => { buy(basket, payment, '').then(end) }", [basket, payment])
 
-    with ThreadingHTTPServer(("127.0.0.1", 0), Shop) as server:
+    with ThreadingHTTPServer(("127.0.0.1", 0), PageServer) as server:
         threading.Thread(target=server.serve_forever, daemon=True).start()
         tab.goto(f"http://127.0.0.1:{server.server_port}/")
         yield buy

@@ -31,7 +31,7 @@ HOSTILE: Final = (
 )
 
 
-class Shop:
+class StoryPanel:
     """A panel over a stack that holds one order, which may become another."""
 
     def __init__(self, tab: Page) -> None:
@@ -47,13 +47,13 @@ class Shop:
 
 
 @pytest.fixture
-def shop(tab: Page) -> Shop:
-    return Shop(tab)
+def stories(tab: Page) -> StoryPanel:
+    return StoryPanel(tab)
 
 
 @pytest.mark.parametrize("name", ["confirmado", "estornado", "espera-uma-pessoa", "retomado", "historico-expirado"])
-def test_every_end_is_legible_on_a_desk_a_phone_and_in_the_dark(name: str, shop: Shop) -> None:
-    assert flaws(shop.open(name)) == []
+def test_every_end_is_legible_on_a_desk_a_phone_and_in_the_dark(name: str, stories: StoryPanel) -> None:
+    assert flaws(stories.open(name)) == []
 
 
 @pytest.mark.parametrize(
@@ -64,14 +64,16 @@ def test_every_end_is_legible_on_a_desk_a_phone_and_in_the_dark(name: str, shop:
         ("espera-uma-pessoa", "devol.*140,00", "refund", "wait"),
     ],
 )
-def test_each_kind_of_end_shows_where_the_money_is(name: str, total: str, station: str, mark: str, shop: Shop) -> None:
-    page = shop.open(name)
+def test_each_kind_of_end_shows_where_the_money_is(
+    name: str, total: str, station: str, mark: str, stories: StoryPanel
+) -> None:
+    page = stories.open(name)
     expect(page.get_by_role("table", name="Dinheiro").locator("tfoot")).to_have_text(re.compile(total))
     expect(page.locator(f".wide [data-s={station}]")).to_have_attribute("data-is", mark)
 
 
-def test_the_keyboard_alone_copies_the_text_and_opens_an_answer(shop: Shop) -> None:
-    page = shop.open("estornado")
+def test_the_keyboard_alone_copies_the_text_and_opens_an_answer(stories: StoryPanel) -> None:
+    page = stories.open("estornado")
     tab_to(page.get_by_role("button", name="Copiar").first)
     page.keyboard.press("Enter")
     expect(page.get_by_role("button", name="Copiado")).to_be_visible()
@@ -83,13 +85,13 @@ def test_the_keyboard_alone_copies_the_text_and_opens_an_answer(shop: Shop) -> N
     expect(page.get_by_text("O valor foi só reservado")).to_be_visible()
 
 
-def test_texts_that_others_wrote_do_nothing(shop: Shop) -> None:
+def test_texts_that_others_wrote_do_nothing(stories: StoryPanel) -> None:
     story = STORIES["encerrado"]
     asked: list[str] = []
-    shop.tab.on("request", lambda request: asked.append(request.url))
+    stories.tab.on("request", lambda request: asked.append(request.url))
     detail = json.dumps({"Error": "Error", "Cause": HOSTILE})
-    page = shop.open("encerrado")
-    shop.aws.story = replace(
+    page = stories.open("encerrado")
+    stories.aws.story = replace(
         story, executions=(), row={**story.row, "detalhe": detail, "responsavel": HOSTILE, "justificativa": HOSTILE}
     )
     page.reload()
@@ -99,11 +101,11 @@ def test_texts_that_others_wrote_do_nothing(shop: Shop) -> None:
     assert not [url for url in asked if ":9/" in url]
 
 
-def test_who_asked_is_told_when_the_order_is_settled(shop: Shop) -> None:
-    page = shop.open("espera-uma-pessoa")
+def test_who_asked_is_told_when_the_order_is_settled(stories: StoryPanel) -> None:
+    page = stories.open("espera-uma-pessoa")
     page.get_by_role("button", name="Avisar quando resolver").click()
     expect(page.get_by_role("button", name="Esta página vai avisar")).to_be_disabled()
-    shop.aws.story = STORIES["reprocessado"]
+    stories.aws.story = STORIES["reprocessado"]
     expect(page).to_have_title(re.compile("^● "))
     expect(page.locator("h1")).to_contain_text("devolvidos por inteiro")
 
@@ -119,11 +121,11 @@ def test_a_page_that_is_open_follows_a_real_order_to_its_end(tab: Page, panel: s
     expect(tab.locator(".wide [data-s=charge]")).to_have_attribute("data-is", "undone")
 
 
-def test_support_sees_a_dispatch_and_its_tracking_code(shop, tmp_path):
-    tab, story = shop.open("confirmado"), STORIES["confirmado"]
+def test_support_sees_a_dispatch_and_its_tracking_code(stories, tmp_path):
+    tab, story = stories.open("confirmado"), STORIES["confirmado"]
     events = [{"tipo": kind, "em": "2026-08-08T13:00:00.000Z"} for kind in ("PedidoEmSeparacao", "PedidoDespachado")]
     shipped = {"entrega": {"estado": "DESPACHADA", "rastreio": "AA123456785BR"}, "eventos": events}
-    shop.aws.story = replace(story, row={**story.row, **shipped})
+    stories.aws.story = replace(story, row={**story.row, **shipped})
     tab.reload()
     expect(tab.locator("#shipment")).to_have_text("despachado")
     expect(tab.locator("#say")).to_contain_text("O código de rastreio é AA123456785BR.")

@@ -12,6 +12,7 @@ from click.testing import CliRunner
 from infra.cli.orders import alarms
 from infra.ops.listing.outage import waiting_for_gateway
 from infra.ops.simulated_gateway import switch_gateway
+from infra.patience import WAIT_SECONDS
 
 if TYPE_CHECKING:
     from infra.acceptance.workbench import Workbench
@@ -24,7 +25,7 @@ def test_everybody_sees_the_gateway_go_down_and_come_back(bench: Workbench, pane
     def order_until(words: str) -> None:
         def shown() -> bool | None:
             orders.append(bench.post(bench.order(f"pulso-{time.time_ns()}", sku)))
-            return words in urllib3.request("GET", f"{panel}/lab/?lang=en", timeout=60).data.decode() or None
+            return words in urllib3.request("GET", f"{panel}/lab/?lang=en", timeout=WAIT_SECONDS).data.decode() or None
 
         bench.wait(words, shown, lambda: "another strip", every=2)
 

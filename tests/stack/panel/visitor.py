@@ -11,7 +11,7 @@ from tests.tools.pictures.sight import NARROW, NARROWEST, WIDE, findings
 if TYPE_CHECKING:
     from playwright.sync_api import Locator, Page
 
-PATIENCE: Final = 60_000
+PATIENCE: Final = 180_000
 """Milliseconds; the machine may be busy."""
 
 

@@ -79,7 +79,9 @@ def _run(
         execution = read_execution(target, started["executionArn"])
         return execution if execution is not None and execution.status != "RUNNING" else None
 
-    return order.order_id, bench.wait(f"o fim de {order.order_id}", ended, lambda: "still under way")
+    return order.order_id, bench.wait(
+        f"the end of {order.order_id}", ended, lambda: str(read_execution(target, started["executionArn"]))
+    )
 
 
 def _status(bench: Workbench, order_id: str) -> dict[str, Any]:

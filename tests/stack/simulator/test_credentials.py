@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from tests.stack.simulator.conftest import simulator
+from tests.stack.simulator.process import simulator
 
 PAYMENT, REFUND, LOOK_UP = ("POST", "/v1/payment_intents"), ("POST", "/v1/refunds"), ("GET", "/v1/payment_intents")
 

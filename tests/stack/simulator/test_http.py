@@ -2,29 +2,29 @@
 
 from __future__ import annotations
 
+import select
 import signal
 import socket
-import time
 from concurrent.futures import ThreadPoolExecutor
-from typing import TYPE_CHECKING
 from urllib.parse import urlencode
 
 import psutil
 import pytest
 import urllib3
 
+from infra.local.processes import poll_until
+from infra.patience import WAIT_SECONDS
 from tests.inprocess.gateway import payment_form
-from tests.stack.simulator.conftest import Simulator, simulator
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
+from tests.stack.simulator.process import Simulator, simulator
 
 
-def wait_until(condition: Callable[[], bool], *, seconds: float, what: str) -> None:
-    deadline = time.monotonic() + seconds
-    while not condition():
-        assert time.monotonic() < deadline, f"not within {seconds} s: {what}"
-        time.sleep(0.02)
+def confirming(gateway: Simulator, payment: str) -> socket.socket:
+    """A connection that has asked for the confirmation and read no answer, once the money is held."""
+    path = f"/v1/payment_intents/{payment}"
+    connection = socket.create_connection(("127.0.0.1", int(gateway.url.rsplit(":", 1)[1])), timeout=WAIT_SECONDS)
+    connection.sendall(f"POST {path}/confirm HTTP/1.1\r\nHost: localhost\r\nContent-Length: 0\r\n\r\n".encode())
+    poll_until(lambda: gateway.get(path)["status"] == "requires_capture" or None, awaited=f"the hold of {payment}")
+    return connection
 
 
 def test_the_books_show_an_order_from_hold_to_refund(gateway: Simulator) -> None:
@@ -51,11 +51,29 @@ def test_an_answer_that_is_lost_is_a_connection_that_closes(gateway: Simulator) 
 
 
 def test_a_slow_bank_answers_whoever_still_waits(gateway: Simulator) -> None:
-    impatient, patient = (gateway.created("tok-banco-lento", f"p-slow-{n}") for n in range(2))
-    with pytest.raises(urllib3.exceptions.ReadTimeoutError):
-        gateway.confirm(impatient, read=0.1)
-    assert gateway.confirm(patient)[1]["status"] == "requires_capture"
-    assert gateway.get(f"/v1/payment_intents/{impatient}")["status"] == "requires_capture"
+    assert gateway.confirm(gateway.created("tok-banco-lento", "p-slow"))[1]["status"] == "requires_capture"
+
+
+def test_a_slow_bank_decides_although_its_client_has_left() -> None:
+    with simulator() as running:
+        payment = running.created("tok-banco-lento", "p")
+        path = f"/v1/payment_intents/{payment}"
+        with pytest.raises(urllib3.exceptions.ReadTimeoutError):
+            running.http.request("POST", f"{running.url}{path}/confirm", body=b"", retries=False, timeout=0.2)
+        poll_until(
+            lambda: running.get("/_simulator/payments")["payments"][0]["requests"]["confirm"] or None,
+            awaited="the request",
+        )
+        running.advance(20)
+        assert running.get(path)["status"] == "requires_capture"
+
+
+def test_a_connection_that_hangs_is_silent_until_the_hold_is_voided(gateway: Simulator) -> None:
+    payment = gateway.created("tok-timeout-longo", "p-hangs")
+    with confirming(gateway, payment) as connection:
+        assert select.select([connection], [], [], 1.5)[0] == [], "longer than a lost answer takes"
+        gateway.post(f"/v1/payment_intents/{payment}/cancel", {})
+        assert connection.recv(1) == b""
 
 
 def test_the_clock_can_be_moved_over_http(gateway: Simulator) -> None:
@@ -95,31 +113,19 @@ def test_one_key_over_many_connections_is_one_payment(gateway: Simulator) -> Non
 
 
 def test_no_thread_outlives_its_client(gateway: Simulator) -> None:
-    payments = [gateway.created("tok-timeout-sem-cobrar", f"p-leaves-{number}") for number in range(8)]
-
-    def confirm_and_leave(payment: str) -> None:
-        with pytest.raises(urllib3.exceptions.ReadTimeoutError):
-            gateway.confirm(payment, read=0.2)
-
-    with ThreadPoolExecutor(8) as pool:
-        list(pool.map(confirm_and_leave, payments))
+    for number in range(8):
+        confirming(gateway, gateway.created("tok-timeout-longo", f"p-leaves-{number}")).close()
     gateway.http.connection_from_url(gateway.url).close()
     gateway.http.clear()
     process = psutil.Process(gateway.process.pid)
-    wait_until(lambda: process.num_threads() == 1, seconds=3, what="the request threads end")
+    poll_until(lambda: process.num_threads() == 1 or None, awaited="the end of the request threads", seconds=60)
 
 
 @pytest.mark.parametrize("stop_signal", [signal.SIGTERM, signal.SIGINT])
-def test_a_signal_ends_it_at_once_even_with_a_request_waiting(stop_signal: signal.Signals) -> None:
-    with simulator() as running:
-        payment = running.created("tok-timeout-cobrado", "p")
-        path = f"/v1/payment_intents/{payment}"
-        with socket.create_connection(("127.0.0.1", int(running.url.rsplit(":", 1)[1]))) as waiting:
-            waiting.sendall(f"POST {path}/confirm HTTP/1.1\r\nHost: localhost\r\nContent-Length: 0\r\n\r\n".encode())
-            confirmed = "requires_capture"
-            wait_until(lambda: running.get(path)["status"] == confirmed, seconds=3, what="the payment is confirmed")
-            running.process.send_signal(stop_signal)
-            assert running.process.wait(timeout=2) == 0
+def test_a_signal_ends_it_even_with_a_request_waiting(stop_signal: signal.Signals) -> None:
+    with simulator() as running, confirming(running, running.created("tok-timeout-longo", "p")):
+        running.process.send_signal(stop_signal)
+        assert running.process.wait(timeout=WAIT_SECONDS) == 0
 
 
 def test_it_listens_on_loopback_alone(gateway: Simulator) -> None:

@@ -14,7 +14,7 @@ from tests.tools.stripe_mock import HeldToStripe, StripeMock, stripe_mock
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-    from tests.stack.simulator.conftest import Simulator
+    from tests.stack.simulator.process import Simulator
 
 
 @pytest.fixture(scope="module")
@@ -66,18 +66,24 @@ def test_a_refusal_and_a_cancelled_payment_in_the_words_of_stripe(client: Client
     assert client.post(f"{path}/capture")["error"]["code"] == "payment_intent_unexpected_state"
 
 
-@pytest.mark.parametrize("card", ["tok-estorno-pendente", "tok-estorno-recusado"])
-def test_a_refund_that_takes_days_in_the_words_of_stripe(client: Client, gateway: Simulator, card: str) -> None:
+@pytest.mark.parametrize(("card", "end"), [("tok-estorno-pendente", "succeeded"), ("tok-estorno-recusado", "failed")])
+def test_a_refund_that_takes_days_in_the_words_of_stripe(
+    client: Client, gateway: Simulator, card: str, end: str
+) -> None:
     payment = client.send("POST", "/v1/payment_intents", payment_form(card, "p-3"))["id"]
     client.post(f"/v1/payment_intents/{payment}/confirm", error_on_requires_action="true")
     refund = client.post("/v1/refunds", payment_intent=payment)
     assert refund["status"] == "pending"
     gateway.advance(3600)
-    assert client.send("GET", f"/v1/refunds/{refund['id']}")["status"] in ("succeeded", "failed")
+    assert client.send("GET", f"/v1/refunds/{refund['id']}")["status"] == end
 
 
 @pytest.mark.parametrize("kind", ["payment_intents", "refunds"])
 def test_the_lists_that_the_daily_audit_reads_in_the_words_of_stripe(client: Client, kind: str) -> None:
+    for number in range(2):
+        payment = client.send("POST", "/v1/payment_intents", payment_form("tok-debito", f"p-listed-{number}"))["id"]
+        client.post(f"/v1/payment_intents/{payment}/confirm", error_on_requires_action="true")
+        client.post("/v1/refunds", payment_intent=payment)
     first = client.send("GET", f"/v1/{kind}?created[gte]=1&limit=1")
     rest = client.send("GET", f"/v1/{kind}?created[gte]=1&limit=1&starting_after={first['data'][0]['id']}")
     assert first["has_more"]

@@ -65,6 +65,8 @@ class Traces:
     """Centavos that each order's customer cancelled."""
     restocked: Mapping[str, int] = field(default_factory=dict)
     """Units of cancellations that must be back, by SKU."""
+    busy: bool = False
+    """Whether the design's own records show work that goes on without a person."""
 
     @property
     def money_under_way(self) -> bool:

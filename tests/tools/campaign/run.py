@@ -14,6 +14,7 @@ from botocore.exceptions import BotoCoreError, ClientError
 from urllib3.exceptions import HTTPError
 
 from handlers.reconciliation.decisions import CLAIM_IN_PROGRESS_SECONDS
+from infra.patience import WAIT_SECONDS
 from tests.tools.campaign.judge import judge
 from tests.tools.campaign.plan import Strike
 from tests.tools.campaign.striker import Striker
@@ -119,7 +120,8 @@ def settle(
 ) -> Traces:
     """What is left once nothing has changed for ``rest`` seconds, or for ``patience`` seconds if something is broken.
 
-    A charge or a refund that the gateway still works on is a change to come, however long it takes.
+    A charge or a refund that the gateway still works on is a change to come, however long it takes. Work that the
+    design has under way is one too, unless it is stuck: a busy machine may show no change for a long time.
     """
     before: Traces | None = None
     since = seen_at = time.monotonic()
@@ -132,7 +134,9 @@ def settle(
             seen_at = time.monotonic()
         if traces is None or traces != before or traces.money_under_way:
             before, since = traces, time.monotonic()
-        elif time.monotonic() - since >= (rest if judge(system.orders, stock, traces).clean else patience):
+        elif time.monotonic() - since >= (
+            WAIT_SECONDS if traces.busy else rest if judge(system.orders, stock, traces).clean else patience
+        ):
             return traces
         time.sleep(pause)
 

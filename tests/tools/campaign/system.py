@@ -15,8 +15,9 @@ from handlers.deciding.decisions import Answer, Choice
 from handlers.stock.reservations import reservation_from
 from infra.acceptance.workbench import Workbench
 from infra.local.aws.emulator import double_express_runs
+from infra.local.aws.patient import PATIENCE_VARIABLE
 from infra.local.running import embedded
-from infra.ops.cases.case_decisions import decide_order
+from infra.ops.cases.case_decisions import decide_order, open_decisions
 from infra.ops.cases.case_list import read_cases
 from infra.ops.cases.human_queue import leased_messages
 from infra.ops.errors import CaseRefusedError, FrontDoorError
@@ -30,7 +31,7 @@ from tests.kit.event_contract import checked
 from tests.kit.machine_metrics import counted
 from tests.tools.campaign.confirmations import Confirmations
 from tests.tools.campaign.judge import Shelf, Traces
-from tests.tools.campaign.plan import PRICE, WAITING
+from tests.tools.campaign.plan import PRICE, WAITING, Strike
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -71,6 +72,8 @@ class System(ABC):
         self.orders = {f"order-{order.index:05}-{run}": order for order in plan.orders}
         self.ids = {order.index: order_id for order_id, order in self.orders.items()}
         self._confirmations = Confirmations(self.stack.aws, self.orders_table)
+        # A pause of the gateway is a fault only for functions that give up meanwhile.
+        self.impatience = {PATIENCE_VARIABLE: "1"} if Strike.FREEZE in plan.strikes else {}
 
     def body(self, order: Order) -> dict[str, Any]:
         """The order as a customer posts it."""
@@ -139,7 +142,7 @@ class Cesta(System):
         for name in self.target.names.functions:
             environment: Any = functions.get_function_configuration(FunctionName=name).get("Environment")
             changed = {"AWS_ENDPOINT_URL": self.aws_url, TIME_SCALE_VARIABLE: str(GATEWAY_TIME_SCALE)}
-            variables = {**environment["Variables"], **changed}
+            variables = {**environment["Variables"], **changed, **self.impatience}
             functions.update_function_configuration(FunctionName=name, Environment={"Variables": variables})
         self.target.sqs.set_queue_attributes(
             QueueUrl=self.target.queues["created"], Attributes={"VisibilityTimeout": REDELIVERY_SECONDS}
@@ -218,6 +221,7 @@ class Cesta(System):
 
     def look(self) -> Traces:
         """Tables, human queue and gateway."""
+        deciding = bool(open_decisions(self.target))
         rows = [*scan(self.target.dynamodb, self.orders_table)]
         cancelled = {row["pedidoId"]: row for row in rows if "cancelamentos" in row and row["pedidoId"] in self.orders}
         noted = {
@@ -238,7 +242,12 @@ class Cesta(System):
             restocked=sum((restocked(row, noted[key]) for key, row in cancelled.items()), Counter()),
             announced=frozenset((order, said) for order, said, _ in self._heard),
             released=frozenset(order for order, _, kind in self._heard if kind == "PedidoPago"),
+            busy=deciding or any(_goes_on(row) for row in rows if row["pedidoId"] in self.orders),
         )
+
+
+def _goes_on(row: Mapping[str, Any]) -> bool:
+    return bool(row.keys() & {"pendenteDesde", "cancelando"}) and "esperaDesde" not in row
 
 
 class CestaExpress(Cesta):

@@ -5,7 +5,8 @@ from __future__ import annotations
 import io
 import json
 import zipfile
-from functools import cached_property
+from dataclasses import replace
+from functools import cached_property, partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
@@ -70,9 +71,15 @@ class Rival(System):
 
     def look(self) -> Traces:
         """Tables, people told and gateway."""
+        busy = self.is_busy()
         status = {row["pedidoId"]: row["status"] for row in scan(self.dynamodb, self.orders_table)}
         rows = scan(self.dynamodb, f"{self.prefix}stock")
-        return self.traces(status, {row["sku"]: Shelf(row["saldo"], row["reservas"]) for row in rows}, self.told())
+        shelves = {row["sku"]: Shelf(row["saldo"], row["reservas"]) for row in rows}
+        return replace(self.traces(status, shelves, self.told()), busy=busy)
+
+    def is_busy(self) -> bool:
+        """Whether an order's message is in the queue, or in a function's hands."""
+        return not self.bench.queue_is_empty(self.entry)
 
     def told(self) -> frozenset[str]:
         """Orders in the queue that people read."""
@@ -134,6 +141,7 @@ class Rival(System):
             "STRIPE_SECONDS": str(CHARGE_SECONDS * GATEWAY_TIME_SCALE),
             "ORDERS": self.orders_table,
             "STOCK": f"{self.prefix}stock",
+            **self.impatience,
         }
 
 
@@ -161,6 +169,11 @@ class PlainSaga(Rival):
             name=f"{self.prefix}machine", definition=json.dumps(definition), roleArn=self._role
         )["stateMachineArn"]
         self.feed(self.function("start", "start", MACHINE=self.machine))
+
+    def is_busy(self) -> bool:
+        """Also while an execution runs."""
+        running = partial(self.sfn.list_executions, stateMachineArn=self.machine, statusFilter="RUNNING")
+        return super().is_busy() or bool(running()["executions"])
 
     def told(self) -> frozenset[str]:
         """An execution that did not succeed rings an alarm, so a person knows of it too."""
