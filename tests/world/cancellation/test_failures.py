@@ -1,19 +1,17 @@
 """Whatever fails, stock and money move once, or a person knows."""
 
 import os
-from unittest.mock import patch
 
 import pytest
 
 from handlers.deciding.decisions import Choice, Progress
-from infra.local.gateway.answers import UNAVAILABLE
 from infra.ops.errors import CaseRefusedError
 from tests.inprocess import person
 from tests.inprocess.functions import CREATED, STOCK_TABLE
 from tests.inprocess.process import Moment
 from tests.inprocess.scene import CAPTURE, REFUND
 from tests.inprocess.world import DAY, HOUR, PRICE
-from tests.kit.shop import ONE, TOTAL, Shop
+from tests.kit.shop import ONE, TOTAL, GatewayDown, Shop
 
 STEPS = ("DevolverEstoque", "DevolverPagamento", "ConcluirCancelamento")
 
@@ -133,12 +131,13 @@ def test_the_refund_waits_a_day_for_the_gateway_however_old_the_order(shop, hour
     os.environ["GATEWAY_WAIT_MINUTES"] = "720"
     shop.sell()
     shop.wait(3 * DAY)
-    with patch.object(shop.gateway, "request", return_value=UNAVAILABLE):
-        shop.cancel()
-        shop.rounds(after=hours * HOUR)
-        assert (shop.back, shop.states) == ((0, 3), [state])
-        if shop.case:
-            shop.decide(Choice.RETRY)
-        assert shop.order_row["lista"] == {"S": "GATEWAY"}
+    down = GatewayDown(shop)
+    shop.cancel()
+    shop.rounds(after=hours * HOUR)
+    assert (shop.back, shop.states) == ((0, 3), [state])
+    if shop.case:
+        shop.decide(Choice.RETRY)
+    assert shop.order_row["lista"] == {"S": "GATEWAY"}
+    down.end()
     shop.wait()
     assert (shop.back, "lista" in shop.order_row) == ((TOTAL, 3), False)
