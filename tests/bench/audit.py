@@ -7,6 +7,7 @@ import json
 import math
 import tracemalloc
 from types import SimpleNamespace
+from unittest.mock import patch
 from urllib.parse import parse_qsl, urlsplit
 
 from handlers.common.clock import from_iso
@@ -16,7 +17,6 @@ from handlers.payments.stripe import Stripe
 from handlers.reconciliation.audit import Audit, Position
 from handlers.reconciliation.daily_audit import DailyAudit
 from infra import ROOT
-from tests.inprocess.functions import installed
 from tests.inprocess.gateway import Response
 from tests.inprocess.scene import AMOUNT, GATEWAY_NAME, charge
 from tests.inprocess.world import DAY, START
@@ -63,9 +63,10 @@ class TwoDaysOfSales:
 
     def query(self, **request):
         self.now += TABLE_SECONDS
-        given = {name: value["S"] for name, value in request["ExpressionAttributeValues"].items()}
-        placed = self.placed(from_iso(given[":since"]), from_iso(given[":until"]))
-        return {"Items": [{"pedidoId": {"S": str(n)}} for n in placed] if given[":partition"] == "CONFIRMADO" else []}
+        # The status and two times, whatever their placeholders are called. Digits sort before letters.
+        since, until, status = sorted(value["S"] for value in request["ExpressionAttributeValues"].values())
+        placed = self.placed(from_iso(since), from_iso(until))
+        return {"Items": [{"pedidoId": {"S": str(n)}} for n in placed] if status == "CONFIRMADO" else []}
 
     def batch_get_item(self, **request):
         keys = request["RequestItems"]["orders"]["Keys"]
@@ -105,7 +106,7 @@ def measure(a_day):
 
 
 def measure_audit():
-    with installed():  # no metric is printed
+    with patch("handlers.common.metrics._print", lambda _line: None):
         rows = [measure(a_day) for a_day in (3_200, 30_000, 100_000)]
     return table(["payments a day", "runs", "ends after", "planted differences found", "peak of allocations"], rows)
 

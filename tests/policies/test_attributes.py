@@ -154,7 +154,7 @@ def recorded(name: str) -> list[Request]:
 def _call(method: Callable[..., object], instead: Mapping[str, object]) -> None:
     wanted = [name for name in method.__annotations__ if name != "return"]
     try:
-        with patch("time.sleep"):  # a refused transaction is tried again after a pause
+        with patch("handlers.common.host.sleep"):  # a refused transaction is tried again after a pause
             method(**{name: instead.get(name, ARGUMENTS.get(name, 1)) for name in wanted})
     except ClientError:
         raise

@@ -2,9 +2,14 @@
 
 from __future__ import annotations
 
+from tests.bench import audit
 from tests.bench.post import measure_post
 
 
 def test_a_post_is_measured_beside_its_two_calls() -> None:
     ours, bare, tuned = measure_post(calls=3)
     assert min(ours, bare, tuned) > 0
+
+
+def test_the_audit_is_measured_until_it_has_found_what_was_planted() -> None:
+    assert audit.measure(a_day=50)[3] == "1 of 1"
