@@ -67,7 +67,7 @@ class Execution(testing.Execution):
     def note(self, kind: str, detail: str) -> None:
         super().note(kind, detail)
         if kind != "StateExited":
-            self.world.tell(f"{self.name}: {self.state} {kind} {detail}".rstrip())
+            self.world.told_step(self, kind, detail)
 
     def end(self, status: str, error: str = "", cause: str = "") -> None:
         self.stopped = self.world.now

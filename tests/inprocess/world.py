@@ -234,6 +234,10 @@ class World:
         for look in self.looks:
             look()
 
+    def told_step(self, execution: Execution, kind: str, detail: str) -> None:
+        """An execution's history grew."""
+        self.tell(f"{execution.name}: {execution.state} {kind} {detail}".rstrip())
+
     def tell(self, line: str) -> None:
         """One line of the story."""
         self.story.append((self.now, line))

@@ -35,6 +35,8 @@ from infra.local.gateway.tokens import AUTHENTICATION, Behaviour, Step, Trouble,
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
+    from infra.local.gateway.tokens import Refusal
+
 SILENCE_SECONDS: Final = 60
 """How long a request that is never answered keeps its connection."""
 REQUESTS_PER_SECOND: Final = 25
@@ -76,6 +78,7 @@ class Gateway:
         self.checks_version = True
         self.url = "https://gateway.example"  # where customers find its pages
         self.rejected_parameter: str | None = None
+        self.banks_refuse: Refusal | None = None  # every authorisation, whatever its card
 
     def request(
         self, method: str, path: str, text: str = "", key: str | None = None, version: str | None = None
@@ -121,6 +124,20 @@ class Gateway:
         if not tried:
             raise RefusedError(409, "No payment of this order waits for its customer.")
         self.act(tried[-1], action)
+
+    def in_the_dashboard(self, path: str, text: str = "") -> Answer:
+        """A person captures, cancels or refunds. The trouble that a card makes for API requests does not apply."""
+        endpoint, object_id = parameters.endpoint_of("POST", path)
+        with self._lock:
+            try:
+                return self._do(endpoint, object_id, parameters.read(endpoint, text), None)
+            except RefusedError as refused:
+                return refused.answer
+
+    def dispute(self, payment_id: str) -> None:
+        """The customer takes a captured payment back through the bank."""
+        with self._lock:
+            self._payments[payment_id] = changed(self._payment(payment_id), disputed=True)
 
     def advance(self, seconds: float) -> float:
         """Move the clock ahead; the time it shows."""
@@ -219,6 +236,8 @@ class Gateway:
             if given.get("error_on_requires_action") != "true":
                 return self._keep(customer.waiting(payment, now, self.url, given.get("return_url")), given)
             behaviour = replace(behaviour, refusal=AUTHENTICATION)
+        if self.banks_refuse is not None:
+            behaviour = replace(behaviour, refusal=self.banks_refuse)
         payment = changed(payment, charge_id=f"ch_{self._random_id()}", charge_created=now)
         if behaviour.processing_seconds:
             decides = now + behaviour.processing_seconds * self._scale

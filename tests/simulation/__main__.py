@@ -1,0 +1,101 @@
+"""``make simulate``: stories from a seed on, until one fails or the limit is reached."""
+
+import gc
+import itertools
+import math
+import sys
+import time
+from collections import Counter
+
+import click
+
+from tests.simulation import counters
+from tests.simulation.deployment import deployment
+from tests.simulation.story import plan_of, play
+from tests.simulation.telling import shrink, tell
+
+_PROGRESS_SECONDS = 10
+
+
+@click.command()
+@click.option("--seed", type=int, default=1, show_default=True, help="Of the first story; the next ones count up.")
+@click.option("--seconds", type=float, help="Stop after so many seconds of processor time.  [default: 60]")
+@click.option("--orders", type=int, help="Stop after so many orders.")
+@click.option("--stories", type=int, help="Stop after so many stories.")
+@click.option("--complete", is_flag=True, help="Fail unless every state, loss and expected failure was reached.")
+@click.option("--find", metavar="NAME", help="Stop at this expected failure as at a new one, and tell it.")
+@click.option("--keep-going", is_flag=True, help="List the failures in one line each, and shrink none.")
+@click.option("--calls", is_flag=True, help="Tell a failure with every call to the outside.")
+def main(seed, seconds, orders, stories, complete, find, keep_going, calls):
+    """Simulate the whole shop. The same seed and code give the same story, call for call."""
+    seconds = seconds or (math.inf if orders or stories else 60)
+    # At the collector's default, half of the time would go to looking through what was imported.
+    gc.set_threshold(100_000)
+    deployment()
+    gc.freeze()
+    began, total, reached, reported = time.process_time(), Counter(), Counter(), 0
+
+    def fails(finding):
+        return finding.expected in (None, find)
+
+    for number in itertools.islice(itertools.count(seed), stories):
+        story = _play(number)
+        failures = list(filter(fails, story.findings))
+        if failures and not keep_going:
+            _report(story, lambda one, first=failures[0]: fails(one) and one.rule == first.rule, find, calls)
+        for one in failures:
+            click.echo(f"seed {number}: {one.rule}: {one.subject}: {one.text}")
+        total.update(
+            stories=1, orders=len(story.evidence[0].orders), calls=len(story.shop.calls), failures=len(failures)
+        )
+        reached += counters.count(story)
+        spent = time.process_time() - began
+        if spent >= seconds or total["orders"] >= (orders or math.inf):
+            break
+        if spent >= reported + _PROGRESS_SECONDS:
+            reported = spent
+            click.echo(f"seed {number}: {_summary(total, spent)}", err=True)
+    missed = _show(reached)
+    click.echo(f"\nSeeds {seed} to {number}: {_summary(total, spent)}")
+    if complete and missed:
+        sys.exit(
+            f"Never reached: {', '.join(missed)}.\nIf an expected failure is fixed, delete it in judge/expected.py."
+        )
+    sys.exit(total["failures"] > 0)
+
+
+def _play(seed):
+    try:
+        return play(plan_of(seed))
+    except Exception as error:
+        error.add_note(f"To repeat it: {_command(seed)}")
+        raise
+
+
+def _report(story, suits, find, calls):
+    click.echo(f"Seed {story.plan.seed} fails. Shrinking its {len(story.plan.moves)} moves...", err=True)
+    small = shrink(story, suits)
+    click.echo(tell(small, filter(suits, small.findings), calls=calls))
+    sys.exit(f"\nTo repeat it: {_command(story.plan.seed, f' --find {find}' if find else '')}")
+
+
+def _command(seed, more=""):
+    return f'make simulate SIM="--seed {seed} --stories 1{more}"'
+
+
+def _summary(total, seconds):
+    counted = ", ".join(f"{total[name]:,} {name}" for name in ("stories", "orders", "calls", "failures"))
+    return f"{counted}; {seconds:.0f} s of processor time, {total['orders'] / seconds:.0f} orders a second"
+
+
+def _show(reached):
+    """Print the counters, and return the names of those that stayed at 0."""
+    for kind, names in counters.names().items():
+        click.echo(f"\n{kind}")
+        for name in names:
+            click.echo(f"{reached[name]:8,} {name}")
+    return [name for names in counters.names().values() for name in names if not reached[name]]
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,196 @@
+"""Rare states, counted to show that the seeds reach them. To count another one, add a function."""
+
+from collections import Counter
+
+from tests.simulation.judge.rules import EXPECTED, LOSSES
+from tests.simulation.judge.sales import is_lost, loss_of
+
+STATES = []
+
+
+def state(reached):
+    """``reached`` says whether an `Order` got there."""
+    STATES.append(reached)
+    return reached
+
+
+def names():
+    """Of all that is counted, by kind."""
+    return {
+        "states": [reached.__name__ for reached in STATES],
+        "named losses": [applies.__name__ for _, applies in LOSSES],
+        "expected failures": [explains.__name__ for _, explains in EXPECTED],
+    }
+
+
+def count(story):
+    """How many of its orders reached each."""
+    reached = {
+        (name, order.purchase.name)
+        for evidence in story.evidence
+        for order in evidence.orders
+        for name in (
+            *(one.__name__ for one in STATES if one(order)),
+            loss_of(order, evidence) if is_lost(order, evidence) else None,
+        )
+    }
+    reached |= {(finding.expected, finding.subject) for finding in story.findings}
+    return Counter(name for name, _ in reached if name)
+
+
+def _followed(order, machine):
+    return sum(machine in comment for comment in order.machines)
+
+
+def _failed(order, state, error=""):
+    return any(one.state == state and error in one.error for one in order.failures)
+
+
+@state
+def sold(order):
+    return order.shown["pago"]
+
+
+@state
+def sold_in_the_express_lane(order):
+    return sold(order) and _followed(order, "Express") == len(order.machines)
+
+
+@state
+def handed_over_by_express(order):
+    return 0 < _followed(order, "Express") < len(order.machines)
+
+
+@state
+def ran_twice_in_the_express_lane(order):
+    return _followed(order, "Express") > 1
+
+
+@state
+def sold_by_an_older_saga(order):
+    return sold(order) and _followed(order, ", saga 1-")
+
+
+@state
+def sold_for_nothing(order):
+    return sold(order) and order.purchase.amount == 0
+
+
+@state
+def sold_after_an_outage(order):
+    return sold(order) and order.waited
+
+
+@state
+def sold_by_pix(order):
+    return sold(order) and order.purchase.method == "pix"
+
+
+@state
+def sold_after_a_challenge(order):
+    return sold(order) and order.purchase.method == "cartao"
+
+
+@state
+def sold_although_given_up(order):
+    return sold(order) and order.purchase.gave_up
+
+
+@state
+def paid_in_another_way(order):
+    return sold(order) and order.captured < order.purchase.amount
+
+
+@state
+def sold_out(order):
+    return order.shown["motivo"] == "EstoqueInsuficienteError"
+
+
+@state
+def undone_with_a_refund(order):
+    return order.shown["status"] == "FALHOU_COMPENSADO" and order.refunded
+
+
+@state
+def confirmed_against_its_own_refund(order):
+    return _failed(order, "EstornarPagamento", "PedidoJaConfirmadoError")
+
+
+@state
+def void_waited_for_the_gateway(order):
+    return _failed(order, "EstornarPagamento", "GatewayForaDoArError")
+
+
+@state
+def capture_waited_for_the_gateway(order):
+    return _failed(order, "CapturarPagamento", "GatewayForaDoArError")
+
+
+@state
+def refund_waited_for_the_gateway(order):
+    return _failed(order, "DevolverPagamento", "GatewayForaDoArError")
+
+
+@state
+def captured_in_part(order):
+    return 0 < order.captured < order.purchase.amount
+
+
+@state
+def resumed_after_its_execution_died(order):
+    return _followed(order, "resumption")
+
+
+@state
+def closed_by_a_person(order):
+    return order.shown["status"] == "RESOLVIDO_MANUALMENTE"
+
+
+@state
+def reopened_after_it_failed(order):
+    return order.announced("PedidoFalhou") and order.announced("PedidoEmAnalise")
+
+
+@state
+def cancelled_more_than_once(order):
+    return len(order.shown["cancelamentos"]) > 1
+
+
+@state
+def cancelled_in_part_and_packed(order):
+    return order.purchase.parcel and order.purchase.parcel.units != order.purchase.units
+
+
+@state
+def cancelled_before_it_was_paid(order):
+    return order.shown["cancelamentos"] and not sold(order)
+
+
+@state
+def cancellation_became_a_case(order):
+    return (order.case or "").startswith("cancel_")
+
+
+@state
+def return_requested(order):
+    return "devolucao" in order.shown
+
+
+@state
+def refund_failed_later(order):
+    return any(one["status"] == "failed" for payment in order.payments for one in payment["refunds"])
+
+
+@state
+def shipped_although_reversed(order):
+    return order.announced("EntregaRetomada")
+
+
+@state
+def event_published_twice(order):
+    return len({one["detail"]["eventoId"] for one in order.events}) < len(order.events)
+
+
+@state
+def function_timed_out(order):
+    return any(what == "its time is over" for _, _, what in order.faults)

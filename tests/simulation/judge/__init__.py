@@ -1,0 +1,24 @@
+"""The judge asks three things: are the promises kept (`safety`), was a sale lost (`sales`), and is all true (`truth`)?
+
+It reads only the `evidence`, and imports nothing of the product: a mistake there must not be a mistake here too.
+To add a rule, add a function with `@rule` or `@shop_rule` to one of the three.
+"""
+
+from tests.simulation.judge import expected, losses, safety, sales, truth
+from tests.simulation.judge.rules import EXPECTED, ORDER_RULES, SHOP_RULES, Finding
+
+__all__ = ["expected", "findings", "losses", "safety", "sales", "truth"]
+
+
+def findings(evidence):
+    """Every breach of a rule, with the known fault that explains it, if one does."""
+    for order in evidence.orders:
+        yield from _breaches(ORDER_RULES, order.purchase.name, order, evidence)
+    yield from _breaches(SHOP_RULES, "the shop", evidence)
+
+
+def _breaches(rules, subject, *facts):
+    for check in rules:
+        for text in check(*facts):
+            known = (explains.__name__ for breaks, explains in EXPECTED if check in breaks and explains(*facts))
+            yield Finding(check.__name__, subject, text, next(known, None))

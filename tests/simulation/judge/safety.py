@@ -1,0 +1,190 @@
+"""The README's promises. No order keeps stock or money without being confirmed, nothing ships unpaid, and what the saga
+cannot resolve goes to a person."""
+
+import re
+from collections import Counter
+
+from tests.simulation.judge.rules import rule, shop_rule
+
+_ENDED = ("CONFIRMADO", "FALHOU_SEM_RESERVA", "FALHOU_COMPENSADO", "RESOLVIDO_MANUALMENTE")
+_DEFECT = re.compile(r"\b(Attribute|Assertion|Key|Index|Name|Type|Value|Setting|MalformedItem)Error\b|ValidationExc")
+
+# --- Money ---
+
+
+@rule
+def a_customer_is_charged_once(order, evidence):
+    charged = [payment["amount"] for payment in order.payments if payment["held"] or payment["captured"]]
+    if charged not in ([], [order.purchase.amount]):
+        yield f"it costs {order.purchase.amount}, and the gateway has charges of {charged}"
+
+
+@rule
+def only_a_confirmed_order_is_captured(order, evidence):
+    if not order.confirmed and any(request.operation == "capture" for request in order.requests):
+        yield f"it is {order.shown['status']}, and the gateway was asked to capture"
+
+
+@rule
+def a_failed_order_keeps_no_money(order, evidence):
+    kept = order.held + order.captured - order.refunded
+    by_hand = "settle" in order.purchase.decisions and order.shown["status"] == "RESOLVIDO_MANUALMENTE"
+    if not order.confirmed and kept and not (order.case or order.called or order.disputed or by_hand):
+        yield f"it is {order.shown['status']} with {kept} of its customer's money, and nobody knows"
+
+
+@rule
+def a_confirmed_order_is_paid_or_a_case(order, evidence):
+    if order.confirmed and order.captured < order.purchase.amount and not order.case and not _waived(order):
+        yield f"it is confirmed, {order.captured} of {order.purchase.amount} are captured, and nobody knows"
+
+
+@rule
+def no_more_is_refunded_than_was_cancelled(order, evidence):
+    in_the_dashboard = sum(one.cents for one in order.purchase.reversals if one.kind == "refund")
+    if order.confirmed and order.refunded > _cancelled_worth(order) + in_the_dashboard:
+        yield f"{order.refunded} are refunded, and what was cancelled is worth {_cancelled_worth(order)}"
+
+
+@rule
+def what_was_cancelled_is_refunded(order, evidence):
+    by_hand = sum(one["repaid_by_hand"] for one in order.described["cancellations"])
+    owed = min(_cancelled_worth(order), order.captured) - order.refunded - by_hand
+    if order.confirmed and owed > 0 and not order.case and not order.disputed:
+        yield f"the shop still keeps {owed} for goods that were cancelled, and nobody knows"
+
+
+def _cancelled_worth(order):
+    """As docs/cancellations.md says, under "The amount"."""
+    purchase, cancelled = order.purchase, cancelled_units(order)
+    if cancelled == Counter(purchase.units):
+        return purchase.amount
+    goods = sum(count * purchase.prices[sku] for sku, count in cancelled.items())
+    return goods * max(purchase.goods - purchase.discount, 0) // purchase.goods
+
+
+def cancelled_units(order, suits=lambda cancellation: True):
+    units = Counter()
+    for cancellation in filter(suits, order.described["cancellations"]):
+        units.update({line["sku"]: line["quantity"] for line in cancellation["lines"]})
+    return units
+
+
+def _waived(order):
+    """Whether a person said that it is paid in another way, or cancelled it before it was paid."""
+    cancelled = cancelled_units(order) == Counter(order.purchase.units)
+    return "close" in order.purchase.decisions or (cancelled and not order.shown["pago"])
+
+
+# --- Shipping ---
+
+
+@rule
+def nothing_ships_unpaid(order, evidence):
+    parcel = order.purchase.parcel
+    if parcel is not None and parcel.captured < order.purchase.amount and "close" not in order.purchase.decisions:
+        yield f"it was packed when {parcel.captured} of {order.purchase.amount} were captured"
+
+
+@rule
+def nothing_ships_that_was_taken_back_before_it_was_called_paid(order, evidence):
+    paid_at = order.announced_at("PedidoPago")
+    if order.purchase.parcel is not None and "close" not in order.purchase.decisions:
+        for reversal in order.purchase.reversals:
+            # Cesta can only know what happened before it last heard from the gateway.
+            heard = any(reversal.at < one.at < paid_at and one.status == 200 for one in order.requests)
+            if reversal.whole and heard:
+                yield f"the gateway showed its {reversal.kind} before PedidoPago, and it was packed"
+
+
+@rule
+def the_warehouse_is_not_refused_in_silence(order, evidence):
+    released = order.shown.get("entrega", {}).get("estado") == "LIBERADA"
+    # Once the setting is off, there is no warehouse to report.
+    listens = all(evidence.notes.setting("warehouse", order.purchase.began_at, float("inf")))
+    if order.purchase.refused_at and released and listens and not order.case:
+        yield "the warehouse was told not to pack it, it stays LIBERADA, and no case is open"
+
+
+@rule
+def no_unit_both_ships_and_goes_back_on_sale(order, evidence):
+    """Unless somebody said that it came back."""
+    parcel, said = order.purchase.parcel, "cancel --restock" in order.purchase.decisions
+    if parcel is not None:
+        unasked = ("cliente",) if said else ("cliente", "suporte")
+        restocked = cancelled_units(order, lambda one: one["restock"] and one["origin"] in unasked)
+        if twice := Counter(parcel.units) + restocked - Counter(order.purchase.units):
+            yield f"{dict(twice)} were packed, and also put back on sale"
+
+
+# --- Stock ---
+
+
+@rule
+def only_a_confirmed_order_keeps_stock(order, evidence):
+    stock = order.described["stock"]["code"]
+    if not order.case and (stock == "reserved" or (stock != "free") != order.confirmed):
+        yield f"it is {order.shown['status']}, its stock is {stock}, and nobody knows"
+
+
+@shop_rule
+def every_unit_is_accounted_for(evidence):
+    least, most = Counter(evidence.notes.supplied), Counter(evidence.notes.supplied)
+    for order in evidence.orders:
+        if order.described["stock"]["code"] != "free":
+            least.subtract(order.purchase.units)
+            most.subtract(order.purchase.units)
+            # A cancellation that is a case may have stopped before or after its restock.
+            least.update(cancelled_units(order, lambda one: one["restock"] and one["state"] == "CONCLUIDO"))
+            most.update(cancelled_units(order, lambda one: one["restock"]))
+    for sku, free in evidence.free.items():
+        if not least[sku] <= free <= most[sku]:
+            yield f"{free} of {sku} are free, and by the orders it should be {least[sku]}"
+
+
+@shop_rule
+def nothing_is_oversold(evidence):
+    for sku, history in evidence.notes.balances.items():
+        if (lowest := min(free for _, free in history)) < 0:
+            yield f"{sku} had {lowest} free units"
+
+
+@shop_rule
+def a_count_corrects_only_what_is_missing(evidence):
+    for count in evidence.notes.counts:
+        if count["units"] != -count["missing"]:
+            yield f"{count['missing']} of {count['sku']} were missing, and the count added {count['units']}"
+
+
+# --- People, secrets and defects ---
+
+
+@rule
+def an_order_ends_or_is_a_case(order, evidence):
+    unfinished = [one for one in order.shown["cancelamentos"] if one["estado"] != "CONCLUIDO"]
+    if (order.shown["status"] not in _ENDED or order.running or unfinished) and not order.case:
+        yield f"it is {order.shown['status']}, something of it is unfinished, and no case is open"
+
+
+@rule
+def a_case_calls_a_person(order, evidence):
+    if order.case not in (None, "left_open") and not order.called:
+        yield f"it is a case ({order.case}), and the human queue has no message about it"
+
+
+@shop_rule
+def nothing_is_stuck(evidence):
+    yield from (f"the decision {one['id']} never ends" for one in evidence.open_decisions)
+    yield from (f"a message was dead-lettered: {body}" for body in evidence.dead_letters)
+
+
+@shop_rule
+def no_secret_leaves_its_row(evidence):
+    if secret := re.search(r"\btok-[\w-]+|pi_\w+_secret_\w+", evidence.overheard):
+        yield f"{secret[0]} is in a message, an event, a log line or an execution"
+
+
+@shop_rule
+def no_function_has_a_defect(evidence):
+    """A step that fails by a mistake in the code is undone like any other, so no other rule might show it."""
+    yield from [line for line in evidence.log if _DEFECT.search(line)][:1]

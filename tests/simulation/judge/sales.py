@@ -1,0 +1,54 @@
+"""No lost sale: a good order for goods in stock is sold, unless one of the named `losses` applies."""
+
+from datetime import datetime
+
+from tests.simulation.judge.evidence import during
+from tests.simulation.judge.rules import LOSSES, rule
+
+PROMPTLY = 10 * 60
+_RECOVERY_SECONDS = 3600
+"""After an outage, orders may be let through slowly for so long."""
+
+
+@rule
+def a_good_order_is_sold(order, evidence):
+    if is_lost(order, evidence) and loss_of(order, evidence) is None:
+        errors = list(dict.fromkeys(failure.error for failure in order.failures))
+        yield f"it ended {order.shown['status']} ({order.shown['motivo']}) after {errors}, and no named loss applies"
+
+
+@rule
+def an_untroubled_order_is_sold_promptly(order, evidence):
+    """Trouble that an order would never meet must not hold it up."""
+    purchase, sold_at = order.purchase, order.announced_at("PedidoConfirmado")
+    if sold_at is None or purchase.method is not None or sold_at <= purchase.accepted_at + PROMPTLY:
+        return
+    since = purchase.began_at - _RECOVERY_SECONDS
+    troubled = any(one.since < sold_at and since < one.until and one.stops_cards for one in evidence.troubles)
+    failing = any(one.failed and one.operation == "confirm" and since < one.at < sold_at for one in evidence.requests)
+    if not (troubled or failing or order.faults or order.failures or purchase.stopped or evidence.faults.get("queue")):
+        yield f"nothing was wrong with it, and it was sold after {(sold_at - purchase.accepted_at) // 60:.0f} minutes"
+
+
+def is_lost(order, evidence):
+    """Whether it is a good order for goods in stock, and was not sold."""
+    purchase = order.purchase
+    if order.confirmed or purchase.excuse or purchase.broken or purchase.stopped:
+        return False
+    if order.shown["motivo"] != "EstoqueInsuficienteError":
+        return True
+    return all(
+        min(during(evidence.notes.balances[sku], purchase.began_at, ended_at(order))) >= count
+        for sku, count in purchase.units.items()
+    )
+
+
+def loss_of(order, evidence):
+    """The name of the loss that explains it, or None."""
+    return next((applies.__name__ for _, applies in LOSSES if applies(order, evidence)), None)
+
+
+def ended_at(order):
+    """When the saga gave it up."""
+    before_undoing = [one.at for one in order.failures if one.state in ("ReservarEstoque", "CobrarPagamento")]
+    return max(before_undoing, default=datetime.fromisoformat(order.shown["atualizadoEm"]).timestamp())

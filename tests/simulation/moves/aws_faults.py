@@ -1,0 +1,146 @@
+"""What AWS does wrong: crashes, lost and late requests, throttling, conflicts, lagging indexes and repeats."""
+
+from contextlib import contextmanager
+
+from tests.inprocess.functions import CREATED, EXPRESS
+from tests.inprocess.process import GATEWAY, TRANSACTION, Moment
+from tests.inprocess.world import HOUR, MINUTE
+from tests.simulation.moves import AT_ONCE, SOON, move, setup, variant
+
+_ACCIDENTS = [moment for moment in Moment if moment not in (Moment.THROTTLED, Moment.CONFLICT)]
+_BEFORE = (-MINUTE, -1)
+
+
+@contextmanager
+def _faulty(shop, fault):
+    shop.faults.append(fault)
+    yield
+    shop.faults.remove(fault)
+
+
+def _has_had_enough(shop, about):
+    """Faults pass: no order meets a third within three minutes, so a step's retries should outlast them."""
+    earlier = shop.suffered[about]
+    return len(earlier) >= 2 and earlier[-2][0] > shop.now - 3 * MINUTE
+
+
+def _spell(shop, dice, what, moments, calls=lambda name: True):
+    share, seconds = dice.choice((0.02, 0.1)), dice.choice((10 * MINUTE, 2 * HOUR))
+
+    def fault(process, name):
+        hit = process.dice.random() < share and calls(name) and not _has_had_enough(shop, process.about)
+        return process.dice.choice(moments) if hit else None
+
+    shop.tell(f"for {seconds // MINUTE} minutes, {share:.0%} of calls {what}")
+    with _faulty(shop, fault):
+        shop.sleep(seconds)
+
+
+@move("accidents", per_story=1, delays=_BEFORE)
+def accidents(shop, dice):
+    _spell(shop, dice, "crash, are lost or are late", _ACCIDENTS)
+
+
+@move("throttling", per_story=1, delays=_BEFORE)
+def throttling(shop, dice):
+    _spell(shop, dice, "are throttled", [Moment.THROTTLED], lambda name: not name.startswith(GATEWAY))
+
+
+@move("contention", per_story=1, delays=_BEFORE)
+def contention(shop, dice):
+    share = dice.choice((0.3, 0.3, 0.97))
+
+    def fault(process, name):
+        return Moment.CONFLICT if name == TRANSACTION and process.dice.random() < share else None
+
+    shop.tell(f"for two minutes, {share:.0%} of transactions meet another one")
+    with _faulty(shop, fault):
+        shop.sleep(2 * MINUTE)
+
+
+@setup("slow calls")
+def slow_calls(shop, dice):
+    shop.stalls = dice.choice((0.02, 0.1))
+
+
+@setup("lagging indexes")
+def lagging_indexes(shop, dice):
+    shop.dynamo.lag = dice.choice((0.2, 0.9))
+
+
+@setup("lost events")
+def lost_events(shop, dice):
+    shop.lost_events = dice.choice((0.5, 1))
+
+
+@move("broken steps", per_order=0.1, delays=(*AT_ONCE, *SOON))
+def break_a_step(shop, dice):
+    """One function fails for one order for longer than its retries last."""
+    purchase, function = shop.pick(shop.orders()), dice.choice(sorted(_steps(shop)))
+    _break(shop, dice, purchase, function)
+
+
+@variant("broken steps", per_order=0.12)
+def order_that_cannot_be_confirmed(shop, dice, purchase):
+    """The surest way to an order that must be undone with its card authorised."""
+    shop.meanwhile(f"fault of {purchase.name}", lambda: _break(shop, dice, purchase, "cesta-confirmar-pedido"))
+
+
+def _break(shop, dice, purchase, function):
+    moment = dice.choice((Moment.THROTTLED, Moment.DIES_BEFORE, Moment.DIES_AFTER))
+
+    def fault(process, name):
+        if (process.function, process.about) != (function, purchase.id) or name.startswith(GATEWAY):
+            return None
+        purchase.broken = function
+        return moment
+
+    shop.tell(f"{function} is broken for {purchase.name}: {moment}")
+    with _faulty(shop, fault):
+        shop.sleep(dice.choice((5 * MINUTE, HOUR)))
+
+
+def _steps(shop):
+    states = (state for machine in shop.deployed.machines.values() for state in machine["States"].values())
+    return {state.get("Parameters", {}).get("FunctionName", "").rpartition(":")[2] for state in states} - {""}
+
+
+def _pick_execution(shop, suits):
+    executions = (*shop.machines.express, *shop.machines.executions.values())
+    return shop.pick((one for one in executions if suits(one) and shop.purchase(one.order)), lambda one: one.order)
+
+
+@move("accidents", per_order=0.2, delays=AT_ONCE)
+def lose_a_function_s_answer(shop, dice):
+    """Step Functions gives the attempt up, and the function goes on."""
+    execution = _pick_execution(shop, lambda one: one.task and one.task.function in shop.timeouts)
+    if not _has_had_enough(shop, execution.order):
+        shop.told_fault(execution.task, "its answer is lost")
+        shop.machines.abandon(execution)
+
+
+@move("stopped executions", per_order=0.1, delays=(*AT_ONCE, *SOON))
+def stop_an_execution(shop, dice):
+    execution = _pick_execution(shop, lambda one: one.running)
+    purchase = shop.purchase(execution.order)
+    shop.tell(f"an execution of {purchase.name} dies in {execution.state}: {execution.definition['Comment']}")
+    if execution.machine == EXPRESS:
+        shop.suffered[purchase.id].append((shop.now, "Express", "the run dies"))
+    else:
+        purchase.stopped = True
+    execution.end("ABORTED")
+
+
+@move("repeats", per_order=0.15, delays=AT_ONCE)
+def run_express_twice(shop, dice):
+    run = _pick_execution(shop, lambda one: one.machine == EXPRESS and shop.now < one.started + MINUTE)
+    shop.tell(f"Express runs {shop.purchase(run.order).name} once more")
+    shop.machines.run_express(run.name, run.input)
+
+
+@move("repeats", per_order=0.2, delays=(*AT_ONCE, *SOON))
+def deliver_a_message_again(shop, dice):
+    purchase = shop.pick(shop.orders())
+    sent = (body for url, body in shop.sqs.sent if url == CREATED and f'"{purchase.id}"' in body)
+    shop.sqs.put(CREATED, shop.pick(sent, str))
+    shop.tell(f"a message of {purchase.name} is delivered again")

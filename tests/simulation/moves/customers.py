@@ -1,0 +1,225 @@
+"""Customers order, pay, click twice, give up and cancel."""
+
+from contextlib import suppress
+
+from infra.local.gateway.answers import RefusedError
+from tests.inprocess.cancelling import customer, lines
+from tests.inprocess.world import HOUR, MINUTE
+from tests.simulation.judge.evidence import Purchase
+from tests.simulation.moves import AT_ONCE, SOON, VARIANTS, dashboard, gateway_faults, move, variant
+from tests.simulation.moves.stock import GIFT, GOODS, price_of
+from tests.simulation.shop import SYSTEM
+
+PAGE_OPEN_SECONDS = 10 * MINUTE
+"""So long a customer waits for a Pix code or a challenge to appear."""
+
+_DECLINED = ("tok-forcar-recusa", "tok-recusa-saldo", "tok-3ds")
+_HOPELESS = ("tok-indisponivel", "tok-timeout-sem-cobrar", "tok-processando", "tok-cobranca-muito-tardia")
+_AWKWARD = (
+    *("tok-indisponivel-2", "tok-timeout-cobrado", "tok-500-cobrado", "tok-500-sem-cobrar", "tok-banco-lento"),
+    *("tok-captura-perdida", "tok-captura-indisponivel", "tok-captura-indisponivel", "tok-captura-indisponivel"),
+)
+_HARD_TO_REFUND = (
+    *("tok-estorno-perdido", "tok-estorno-lento-31", "tok-estorno-500-tardio", "tok-estorno-pendente"),
+    *("tok-estorno-recusado", "tok-estorno-devolvido", "tok-estorno-indisponivel"),
+)
+
+
+@move(None)
+def order(shop, dice):
+    name, sku = f"p-{shop.running.number}", dice.choice(GOODS)
+    purchase = Purchase(name, name, SYSTEM, {sku: dice.randint(1, 3)}, {sku: price_of(shop, sku)}, shop.now)
+    for one in VARIANTS:
+        own = shop.dice(f"{name}/{one.name}")
+        if one.feature in shop.features and own.random() < one.per_order:
+            one.act(shop, own, purchase)
+    shop.notes.purchases.append(purchase)
+    shop.tell(f"{name} is ordered: {purchase}")
+    status, answer = _post(shop, purchase)
+    if status != 202:
+        assert answer["type"].endswith("pagamentos-pendentes"), answer
+        shop.tell(f"{name} is refused: its customer has too many unpaid orders")
+        return
+    purchase.id, purchase.accepted_at = answer["pedidoId"], shop.now
+    if purchase.method is not None:
+        _pay(shop, dice, purchase)
+
+
+def _post(shop, purchase):
+    items = [{"sku": sku, "quantidade": n, "precoCentavos": purchase.prices[sku]} for sku, n in purchase.units.items()]
+    body = {"itens": items, "valorCentavos": purchase.amount}
+    if purchase.method is None:
+        body["cartaoToken"] = purchase.token
+    else:
+        back = {"urlRetorno": "https://loja.example/volta"} if purchase.method == "cartao" else {}
+        body["pagamento"] = {"meio": purchase.method, "token": purchase.token, **back}
+    if purchase.caller is not SYSTEM:
+        return shop.http("/pedidos", purchase.id, body, caller=purchase.caller, key=purchase.name)
+    body |= {"pedidoId": purchase.id, "freteCentavos": purchase.freight, "descontoCentavos": purchase.discount}
+    return shop.http("/pedidos", purchase.id, body)
+
+
+def _pay(shop, dice, purchase):
+    """As the page in docs/api.md does: look until there is something to do, and send a hint afterwards."""
+    pause, shown = 1, {"status": "RECEBIDO"}
+    while "acao" not in shown:
+        if shown["status"] != "RECEBIDO":
+            return
+        if shop.now > purchase.accepted_at + PAGE_OPEN_SECONDS:
+            purchase.left_at = shop.now
+            shop.tell(f"the customer of {purchase.name} leaves the page, which says: {shown['mensagem']}")
+            return
+        shop.sleep(pause)
+        pause, shown = min(3 * pause, 2 * MINUTE), shop.get(purchase)
+    action = dice.choices(("pay" if purchase.method == "pix" else "authenticate", "fail", None), (12, 1, 1))[0]
+    if action in ("fail", None):
+        purchase.excuse = "its customer did not pay"
+    shop.sleep(dice.choice((5, 30, 100)) * dice.random())
+    if action is not None:
+        act(shop, purchase, action)
+        if dice.random() < 0.6:
+            _hint(shop, purchase)
+
+
+def act(shop, purchase, action):
+    """The customer does something at the bank."""
+    with suppress(RefusedError):
+        shop.gateway.act_for_order(purchase.id, action)
+        shop.tell(f"the customer of {purchase.name} acts at the bank: {action}")
+        purchase.acted_at = shop.now
+        if action == "authenticate":
+            gateway_faults.let_the_challenge_expire(shop, purchase)
+        else:
+            dashboard.announce_pix(shop, purchase)
+
+
+def _hint(shop, purchase, **body):
+    shop.http("/pedidos/{pedidoId}/pagamento", purchase.id, body, caller=purchase.caller)
+
+
+# --- What is bought, and how it is paid. A later variant overrides an earlier one. ---
+
+
+@variant("baskets", per_order=0.6)
+def basket(shop, dice, purchase):
+    purchase.units = {sku: dice.randint(1, 3) for sku in dice.sample(GOODS, dice.randint(2, len(GOODS)))}
+    purchase.prices = {sku: price_of(shop, sku) for sku in purchase.units}
+
+
+@variant("signed-in customers", per_order=0.4)
+def signed_in(shop, dice, purchase):
+    purchase.caller = customer(dice.choice(("ana", "bia", "caio")))
+
+
+@variant("freight and discounts", per_order=0.5)
+def freight_and_discount(shop, dice, purchase):
+    if purchase.caller is SYSTEM:
+        purchase.freight = dice.choice((0, 1501))
+        purchase.discount = dice.choice((0, 1, 1000, 3333, purchase.goods if purchase.freight else 0))
+
+
+@variant("gifts", per_order=0.25)
+def gift(shop, dice, purchase):
+    if purchase.caller is SYSTEM:
+        purchase.units[GIFT], purchase.prices[GIFT] = 1, 0
+
+
+@variant("debit cards", per_order=0.3)
+def debit_card(shop, dice, purchase):
+    purchase.token = "tok-debito"
+
+
+@variant("short-lived tokens", per_order=0.15)
+def short_lived_token(shop, dice, purchase):
+    purchase.token = f"tok-breve-{purchase.name}"
+    gateway_faults.let_the_token_expire(shop, purchase)
+
+
+@variant("awkward cards", per_order=0.3)
+def awkward_card(shop, dice, purchase):
+    purchase.token = dice.choice(_AWKWARD)
+
+
+@variant("awkward refunds", per_order=0.3)
+def card_that_is_hard_to_refund(shop, dice, purchase):
+    purchase.token = dice.choice(_HARD_TO_REFUND)
+
+
+@variant("declines", per_order=0.2)
+def declined_card(shop, dice, purchase):
+    purchase.token, purchase.excuse = dice.choice(_DECLINED), "its card is declined"
+
+
+@variant("hopeless cards", per_order=0.08)
+def hopeless_card(shop, dice, purchase):
+    purchase.token, purchase.excuse = dice.choice(_HOPELESS), "its bank does not answer in time"
+
+
+@variant("3-D Secure", per_order=0.2)
+def challenged_card(shop, dice, purchase):
+    if shop.older_saga is None:
+        purchase.method, purchase.token = "cartao", dice.choice(("tok-3ds", "tok-3ds", "tok-3ds", "tok-3ds-recusa"))
+        purchase.excuse = "its card is declined" if purchase.token == "tok-3ds-recusa" else ""
+
+
+@variant("Pix", per_order=0.3)
+def pix(shop, dice, purchase):
+    if shop.older_saga is None:
+        purchase.method, purchase.excuse = "pix", ""
+        purchase.token = dice.choice(("tok-pix", "tok-pix", "tok-pix-ultimo-segundo"))
+
+
+@variant("free orders", per_order=0.1)
+def free_order(shop, dice, purchase):
+    if purchase.caller is SYSTEM and purchase.method is None:
+        purchase.discount, purchase.excuse = purchase.goods + purchase.freight, ""
+
+
+# --- After the order is placed ---
+
+
+@move("double clicks", per_order=0.3, delays=(*AT_ONCE, *SOON))
+def post_again(shop, dice):
+    purchase = shop.pick(shop.orders())
+    shop.tell(f"{purchase.name} is posted again")
+    status, answer = _post(shop, purchase)
+    assert (status, answer.get("pedidoId")) == (202, purchase.id), answer
+
+
+@move("giving up", per_order=0.2, delays=(*AT_ONCE, *SOON))
+def give_up(shop, dice):
+    purchase = shop.pick(shop.orders("RECEBIDO"))
+    purchase.excuse, purchase.gave_up = "its customer gave up", True
+    shop.tell(f"the customer of {purchase.name} gives up")
+    if dice.random() < 0.5:
+        shop.meanwhile(f"impatience of {purchase.name}", lambda: _post(shop, purchase))
+    _hint(shop, purchase, desistir=True)
+
+
+@move("Pix", per_order=0.1, delays=SOON)
+def hint_without_reason(shop, dice):
+    purchase = shop.pick(shop.orders("RECEBIDO"))
+    shop.tell(f"the page of {purchase.name} sends a hint")
+    _hint(shop, purchase)
+
+
+@move("late Pix", per_order=0.2, delays=(30 * MINUTE, 2 * HOUR))
+def pay_a_cancelled_pix(shop, dice):
+    act(shop, shop.pick(one for one in shop.orders("FALHOU_COMPENSADO") if one.method == "pix"), "pay_after_cancel")
+
+
+@move("cancellations", per_order=0.3)
+def owner_cancels(shop, dice):
+    purchase = shop.pick(shop.orders("CONFIRMADO"))
+    units, key = some_units(dice, purchase), f"k-{shop.running.number}"
+    for _ in range(dice.choice((1, 1, 2))):
+        route = "/pedidos/{pedidoId}/cancelamentos"
+        _, answer = shop.http(route, purchase.id, lines(units), caller=purchase.caller, key=key)
+        shop.tell(f"the owner of {purchase.name} cancels {units or 'all'}: {answer.get('estado') or answer['type']}")
+        if "numero" in answer:
+            purchase.cancelled_by[answer["numero"]] = "owner"
+
+
+def some_units(dice, purchase):
+    """One unit, or none for everything that is left."""
+    return {} if dice.random() < 0.4 else {dice.choice(list(purchase.units)): 1}

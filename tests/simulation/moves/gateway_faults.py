@@ -1,0 +1,102 @@
+"""Trouble at the gateway: which requests it hits, what they get, and for how long."""
+
+from dataclasses import replace
+
+from infra.local.gateway.answers import BROKEN, UNAVAILABLE, RefusedError, no_such
+from infra.local.gateway.tokens import AUTHENTICATION, Refusal, behaviour_of
+from tests.inprocess.world import HOUR, MINUTE
+from tests.simulation.moves import move
+from tests.simulation.wire import Trouble
+
+_BEFORE_OR_AFTER = (-5 * MINUTE, -5, 0.2, MINUTE)
+
+
+def _would_be_approved(request):
+    card = behaviour_of(request.token)
+    undecided = card.pix or card.refusal or (card.challenges and not request.authenticated)
+    return request.operation == "confirm" and not undecided
+
+
+SCOPES = {
+    "everything": lambda request: True,
+    "new payments": lambda request: request.operation == "create",
+    "authorisations": lambda request: request.operation == "confirm" and not request.is_pix,
+    "approvals": _would_be_approved,  # declines and challenges still come
+    "captures": lambda request: request.operation == "capture",
+    "voids and refunds": lambda request: request.operation in ("cancel", "refund"),
+    "look-ups": lambda request: request.operation == "read",
+    "Pix": lambda request: request.is_pix,
+    "Pix codes": lambda request: request.is_pix and request.operation == "confirm",
+}
+ANSWERS = {
+    "503": lambda carry_out: UNAVAILABLE,
+    "500": lambda carry_out: BROKEN,
+    "429": lambda carry_out: RefusedError(429, "Request rate limit exceeded.", code="rate_limit").answer,
+    "silence": lambda carry_out: replace(UNAVAILABLE, seconds=MINUTE, lost=True),
+    "a lost answer": lambda carry_out: replace(carry_out(), lost=True),
+}
+_NO_BANK = (
+    Refusal("processing_error", "processing_error", "An error occurred."),
+    Refusal("card_declined", "issuer_not_available", "Your card was declined."),
+)
+
+
+@move("outages", per_story=0.7, delays=_BEFORE_OR_AFTER)
+def total_outage(shop, dice):
+    kind = dice.choice(("503", "503", "500", "silence"))
+    _trouble(shop, dice, "everything", kind, SCOPES["everything"], ANSWERS[kind])
+
+
+@move("partial outages", per_story=1, delays=_BEFORE_OR_AFTER)
+def partial_outage(shop, dice):
+    scope, kind = dice.choice(("approvals", *list(SCOPES)[1:])), dice.choice(("503", "503", *ANSWERS))
+    _trouble(shop, dice, scope, kind, SCOPES[scope], ANSWERS[kind])
+
+
+@move("refused keys", per_story=0.6, delays=_BEFORE_OR_AFTER)
+def refuse_a_key(shop, dice):
+    key, refusal = dice.choice(("cobranca", "estorno", "estorno", "consulta")), RefusedError(403, "Not permitted.")
+    _trouble(shop, dice, f"the key {key}", "403", lambda request: request.key == key, lambda _: refusal.answer)
+
+
+@move("unreachable banks", per_story=0.3, delays=_BEFORE_OR_AFTER)
+def no_bank_can_be_asked(shop, dice):
+    _trouble(shop, dice, "approvals", "no bank", _would_be_approved, _refusing(shop, dice.choice(_NO_BANK)))
+
+
+def let_the_token_expire(shop, purchase):
+    def hits(request):
+        return request.operation == "create" and request.token == token
+
+    token, gone = purchase.token, no_such("PaymentMethod", "", param="payment_method").answer
+    shop.wire.troubles.append(Trouble("one order", "expired token", hits, lambda _: gone, shop.now + 10 * MINUTE))
+
+
+def let_the_challenge_expire(shop, purchase):
+    """Stripe gives a card that passed 3-D Secure one hour to be authorised."""
+
+    def hits(request):
+        return request.operation == "confirm" and request.order == purchase.id
+
+    expired = _refusing(shop, AUTHENTICATION)
+    shop.wire.troubles.append(Trouble("one order", "expired challenge", hits, expired, shop.now + HOUR))
+
+
+def _refusing(shop, refusal):
+    def answer(carry_out):
+        shop.gateway.banks_refuse = refusal
+        try:
+            return carry_out()
+        finally:
+            shop.gateway.banks_refuse = None
+
+    return answer
+
+
+def _trouble(shop, dice, scope, kind, hits, answer):
+    # Each order that waits costs some twenty attempts an hour, so long outages are rare.
+    seconds = dice.choices((20, 3 * MINUTE, 20 * MINUTE, 80 * MINUTE), (3, 4, 5, 1))[0] * dice.uniform(0.7, 1.3)
+    shop.wire.troubles.append(Trouble(scope, kind, hits, answer, shop.now, shop.now + seconds))
+    shop.tell(f"at the gateway, {scope} get {kind}")
+    shop.sleep(seconds)
+    shop.tell(f"at the gateway, {scope} no longer get {kind}")

@@ -1,0 +1,86 @@
+"""Goods come in, get new prices, break and are counted."""
+
+from infra.ops.inventory.goods import Goods, new_product
+from tests.inprocess.functions import ORDERS, RESERVATIONS, STOCK_TABLE
+from tests.inprocess.world import PRICE
+from tests.simulation.moves import AT_ONCE, SOON, move, setup
+
+GOODS = ("sku-abc", "sku-cafe", "sku-cha")
+GIFT = "sku-brinde"
+
+
+@setup()
+def fill_the_shelves(shop, dice):
+    for sku in (*GOODS, GIFT):
+        units = dice.choice((3, 10, 200)) if "scarcity" in shop.features else 200
+        shop.dynamo.tables[STOCK_TABLE][sku] = new_product(Goods(sku, units, PRICE))
+        shop.notes.supplied[sku] = units
+        shop.notes.balances[sku].append((shop.now, units))
+
+    def note(sku, _old, new):
+        shop.notes.balances[sku].append((shop.now, int(new["saldo"]["N"])))
+
+    shop.dynamo.followers[STOCK_TABLE].append(note)
+
+
+def price_of(shop, sku):
+    return int(shop.product(sku)["precoCentavos"]["N"])
+
+
+@move("scarcity", per_story=1, delays=SOON)
+def receive_a_delivery(shop, dice):
+    sku, units = dice.choice((*GOODS, GIFT)), dice.randint(1, 10)
+    shop.tell(f"{units} of {sku} are delivered")
+    received = [
+        shop.cesta("stock", "receive", sku, units, "--delivery", f"d-{shop.running.number}")
+        for _ in range(dice.choice((1, 2)))
+    ]
+    shop.notes.supplied[sku] += units if any(received) else 0
+
+
+@move("price changes", per_story=2, delays=SOON)
+def change_a_price(shop, dice):
+    sku, price = dice.choice(GOODS), f"{dice.randint(50, 99)}.90"
+    shop.tell(f"{sku} costs {price} from now on")
+    shop.cesta("stock", "receive", sku, 0, "--price", price)
+    shop.notes.price_changes.append((shop.now, sku))
+
+
+@move("stock counts", per_story=2, delays=(*AT_ONCE, *SOON))
+def count_the_stock(shop, dice):
+    """Somebody counts what is not sold, and may find a unit missing."""
+    sku, began = dice.choice(GOODS), shop.now
+    before, coming_back = _unsold(shop, sku), _coming_back(shop, sku)
+    missing = min(dice.choice((0, 1)), before)
+    count = before + coming_back - missing
+    shop.tell(f"{count} of {sku} are counted, which is {missing} too few")
+    done = shop.cesta("stock", "adjust", sku, "--count", count, "--why", "counted", "--id", f"c-{shop.running.number}")
+    if done is None:
+        return
+    units = done["adjustment"]["units"]
+    shop.notes.supplied[sku] += units
+    # A count that goods overtook on its way to the command is the counter's mistake.
+    if (_unsold(shop, sku), _coming_back(shop, sku)) == (before + units, coming_back):
+        shop.notes.counts.append({"at": began, "sku": sku, "missing": missing, "units": units, "back": coming_back})
+
+
+def _unsold(shop, sku):
+    active = (one for one in shop.dynamo.tables[RESERVATIONS].values() if one["estado"]["S"] == "ATIVA")
+    return int(shop.product(sku)["saldo"]["N"]) + sum(
+        int(one["unidades"]["M"].get(sku, {"N": 0})["N"]) for one in active
+    )
+
+
+def _coming_back(shop, sku):
+    """Units that never left the shelf, of cancellations that are accepted and have not restocked them yet."""
+    units = 0
+    for order_id, row in shop.dynamo.tables[ORDERS].items():
+        reservation = shop.dynamo.tables[RESERVATIONS].get(order_id)
+        if "cancelando" not in row or reservation["estado"]["S"] == "ATIVA":
+            continue
+        last = row["cancelamentos"]["L"][-1]["M"]
+        if last["reporEstoque"]["BOOL"] and reservation.get("cancelamento") != row["cancelando"]:
+            units += sum(
+                int(line["M"]["quantidade"]["N"]) for line in last["itens"]["L"] if line["M"]["sku"]["S"] == sku
+            )
+    return units

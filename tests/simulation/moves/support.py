@@ -1,0 +1,49 @@
+"""Support and on-call, at the real commands."""
+
+from tests.inprocess.world import HOUR, MINUTE
+from tests.simulation.moves import move
+from tests.simulation.moves.customers import some_units
+
+_SIGNED = ("--by", "ana", "--why", "simulated", "--wait", "0")
+
+
+@move("support's cancellations", per_order=0.15)
+def support_cancels(shop, dice):
+    purchase = shop.pick(shop.orders("CONFIRMADO"))
+    units = some_units(dice, purchase)
+    options = [word for sku, count in units.items() for word in ("--item", f"{sku}={count}")]
+    options += ["--restock"] * (dice.random() < 0.3)
+    shop.tell(f"support cancels {purchase.name} {' '.join(options)}")
+    purchase.decisions.append("cancel --restock" if "--restock" in options else "cancel")
+    shop.cesta("cancel", purchase.id, *options, *_SIGNED)
+
+
+@move("decisions", per_order=0.4, delays=(5 * MINUTE, 20 * MINUTE, HOUR, 3 * HOUR))
+def decide_a_case(shop, dice):
+    purchase = shop.pick(one for one in shop.orders() if shop.row(one.id).get("lista", {}).get("S") in _LISTS)
+    _decide(shop, purchase, dice.choice(("retry", "retry", "retry", "close", "settle")))
+
+
+_LISTS = ("ESPERA", "PENDENCIA")
+
+
+def clear_the_list(shop):
+    """Retry every case, close what is left, and settle what that leaves open."""
+    for verb, which in (("retry", "cases"), ("close", "cases"), ("settle", "left_open")):
+        for case in shop.cesta("cases", "list")[which]:
+            _decide(shop, shop.purchase(case["order"]), verb)
+        shop.sleep(HOUR)
+
+
+def _decide(shop, purchase, verb):
+    options = []
+    if verb == "close":
+        if shop.row(purchase.id).get("causa") == {"S": "CANCELAMENTO_ESTOQUE"}:
+            return  # that would say that the stock was corrected by hand
+        described = shop.cesta("order", purchase.id)
+        if described["status"] != "CONFIRMADO":
+            options += ["--leave-open", "money"] * (described["money"]["state"] in ("held", "charged", "unknown"))
+        options += ["--leave-open", "stock"] * (described["stock"]["code"] == "reserved")
+    shop.tell(f"on-call decides about {purchase.name}: {verb} {' '.join(options)}")
+    if shop.cesta("cases", verb, purchase.id, *options, *_SIGNED) is not None:
+        purchase.decisions.append(verb)

@@ -1,0 +1,74 @@
+"""The warehouse does what docs/events.md says. Without the setting, the shop ships by what GET says."""
+
+from functools import partial
+
+from tests.inprocess.cancelling import lines
+from tests.inprocess.world import HOUR, MINUTE
+from tests.simulation.judge.evidence import Parcel
+from tests.simulation.moves import move, setup
+from tests.simulation.moves.customers import some_units
+
+
+@setup()
+def listen(shop, dice):
+    def hear(event):
+        if event["detail-type"] in ("PedidoPago", "EntregaRetomada"):
+            order_id = event["detail"]["pedidoId"]
+            shop.meanwhile(f"parcel of {order_id}", partial(_handle, shop, order_id))
+
+    shop.listeners.append(hear)
+
+
+def _handle(shop, order_id):
+    dice = shop.running.dice
+    shop.sleep(dice.choice((1, MINUTE, HOUR, 3 * HOUR)) * dice.random())
+    while (purchase := shop.purchase(order_id)) is None:
+        shop.sleep(MINUTE)  # the answer to its POST is still on its way
+    if shop.settings["warehouse"] and "entrega" in shop.row(order_id):
+        _pack(shop, dice, purchase)
+    else:
+        _ship_by_get(shop, purchase)
+
+
+def _pack(shop, dice, purchase):
+    status, answer = _report(shop, purchase, "SEPARANDO")
+    if status == 409:
+        purchase.refused_at = shop.now
+        shop.tell(f"the warehouse may not pack {purchase.name}: {answer['type']}")
+    elif answer["estado"] == "SEPARANDO" and purchase.parcel is None:
+        _note_parcel(shop, purchase, {line["sku"]: line["quantidade"] for line in answer["itens"]}, reported=True)
+        for state in ("DESPACHADA", "ENTREGUE")[: dice.randint(0, 2)]:
+            shop.sleep(dice.uniform(0, HOUR))
+            _report(shop, purchase, state, rastreio="AA123456785BR")
+
+
+def _ship_by_get(shop, purchase):
+    shown = shop.get(purchase)
+    refunded = 0 < shown["pagoCentavos"] <= shown["estornadoCentavos"]
+    if shown["pago"] and shown["etapa"] == "confirmado" and not refunded and purchase.parcel is None:
+        units = dict(purchase.units)
+        for line in (line for one in shown["cancelamentos"] for line in one["itens"]):
+            units[line["sku"]] -= line["quantidade"]
+        _note_parcel(shop, purchase, units, reported=False)
+
+
+def _note_parcel(shop, purchase, units, *, reported):
+    captured = sum(payment["captured"] for payment in shop.gateway.payments(purchase.id))
+    purchase.parcel = Parcel(shop.now, units, captured, reported)
+    shop.tell(f"{purchase.name} is packed: {units}")
+
+
+def _report(shop, purchase, state, **more):
+    return shop.http("/entregas/{pedidoId}", purchase.id, {"estado": state, **more})
+
+
+@move("returns", per_order=0.2)
+def warehouse_cancels(shop, dice):
+    """Goods are missing, or came back."""
+    purchase = shop.pick(one for one in shop.orders("CONFIRMADO") if "entrega" in shop.row(one.id))
+    units, restock = some_units(dice, purchase), dice.random() < 0.5
+    body, key = lines(units) | {"reporEstoque": restock}, f"k-{shop.running.number}"
+    _, answer = shop.http("/entregas/{pedidoId}/cancelamentos", purchase.id, body, key=key)
+    shop.tell(f"the warehouse cancels {units or 'all'} of {purchase.name}: {answer.get('estado') or answer['type']}")
+    if "numero" in answer:
+        purchase.cancelled_by[answer["numero"]] = "warehouse"

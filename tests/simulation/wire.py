@@ -1,0 +1,86 @@
+"""The wire between the functions and the gateway's simulator. Trouble happens here, and every request is noted."""
+
+import json
+import math
+import re
+from collections.abc import Callable
+from dataclasses import dataclass, replace
+
+from urllib3.exceptions import ProtocolError
+
+from infra.local.gateway.answers import Answer
+from infra.local.gateway.parameters import endpoint_of
+from tests.inprocess.gateway import Response, new_gateway
+from tests.inprocess.process import GATEWAY, silence
+from tests.simulation.judge.evidence import Request
+
+_PAYMENT = re.compile(r"pi_[0-9a-f]+")
+_OPERATIONS = {"POST /v1/payment_intents": "create", "POST /v1/refunds": "refund"}
+
+
+@dataclass(frozen=True)
+class Trouble:
+    """For a while, the requests that it ``hits`` get what ``answer`` makes of the function that carries them out."""
+
+    scope: str
+    kind: str
+    hits: Callable[[Request], bool]
+    answer: Callable[[Callable[[], Answer]], Answer]
+    since: float
+    until: float = math.inf
+
+    @property
+    def stops_cards(self):
+        """Whether it would hit an ordinary card on its way to an authorisation."""
+        return any(self.hits(Request(0, step, "cobranca", "any", "tok-ok")) for step in ("create", "confirm"))
+
+
+class Wire:
+    """Stands for urllib3's pool."""
+
+    def __init__(self, cloud):
+        self._cloud = cloud
+        self.gateway = new_gateway(clock=lambda: cloud.now)
+        self.troubles = []
+        self.requests = []
+        self.watchers = []  # each is called with every request, once it is answered
+
+    def request(self, method, url, *, body, headers, retries, redirect, timeout):
+        path, _, query = url[url.index("/v1/") :].partition("?")
+        form = query if body is None else body.decode()
+        endpoint = endpoint_of(method, path)[0]
+        name = f"{GATEWAY} {endpoint}"
+
+        def carry_out():
+            return self.gateway.request(method, path, form, headers.get("Idempotency-Key"), headers["Stripe-Version"])
+
+        key = headers["Authorization"].rpartition("-")[2]
+        answer = self._cloud.outside(name, lambda: self._answer(self._read(endpoint, path, form, key), carry_out))
+        if answer.seconds:
+            self._cloud.sleep(min(answer.seconds, timeout.read_timeout))
+        if answer.seconds > timeout.read_timeout:
+            raise silence(name)
+        if answer.lost:
+            raise ProtocolError("connection closed")
+        return Response(answer.status, json.dumps(answer.body).encode(), answer.headers)
+
+    def _read(self, endpoint, path, form, key):
+        operation = "read" if endpoint.startswith("GET") else _OPERATIONS.get(endpoint) or endpoint.rpartition("/")[2]
+        if operation == "create":
+            order, token = (re.search(f"{name}=([^&]*)", form)[1] for name in (r"pedidoId(?:%5D|\])", "payment_method"))
+            return Request(self._cloud.now, operation, key, order, token)
+        if (named := _PAYMENT.search(f"{path}?{form}")) is None:
+            return Request(self._cloud.now, operation, key)
+        payment = self.gateway.payment(named[0])
+        order = payment.metadata["pedidoId"]
+        return Request(self._cloud.now, operation, key, order, payment.card, named[0], payment.authenticated)
+
+    def _answer(self, request, carry_out):
+        now = self._cloud.now
+        trouble = next((one for one in self.troubles if one.since <= now < one.until and one.hits(request)), None)
+        answer = carry_out() if trouble is None else trouble.answer(carry_out)
+        request = replace(request, status=0 if answer.lost else answer.status, trouble=trouble)
+        self.requests.append(request)
+        for watch in self.watchers:
+            watch(request)
+        return answer
