@@ -1,1 +1,1 @@
-"""An order: its row, its state, and the writes that several features share."""
+"""An order. Begin with `row`, which says what it holds, and `state`, which says where it stands."""

@@ -221,14 +221,15 @@ class Orders:
         item = self._table.read(order_id, ORDER_ATTRIBUTES)
         if item is None:
             return None
+        state = OrderState(item)
         return StoredOrder(
             order_from(order_id, item),
-            member(item, row.STATUS, Status),
+            state.status,
             optional_text(item, row.OWNER),
             method_from(item),
-            gave_up=row.GAVE_UP_AT in item,
+            gave_up=state.gave_up,
             may_go_express=row.MAY_GO_EXPRESS in item,
-            went_express=row.EXPRESS_AT in item,
+            went_express=state.express_at is not None,
         )
 
     def read_summary(self, order_id: str) -> OrderSummary | None:

@@ -228,7 +228,8 @@ class OrderState:
 
         - Yes, once it is paid. `Orders.take_out_of_pending` writes that, for the saga's last step or the reconciler.
           The decider does, when a person settles what a closed case left open. Both use `paid.release_of`.
-        - No, once the customer, the shop, the warehouse or support cancels all its lines: `Sales.accept`.
+        - No, once the customer, the shop, the warehouse or support cancels all its lines (`Sales.accept`,
+          in `handlers.cancellation`).
         - No, once the ledger hears of a dispute or a full refund before packing. The reconciler then opens a case.
         - Yes again, if a person closes that case: `Sales.ship_anyway`.
 

@@ -110,11 +110,11 @@ def _decide_not_started(
     row: ReconcilerRow, reason: CaseReason, now: float, timing: ReconcilerTiming
 ) -> CaseReason | Act | None:
     """An order without a Standard execution. ``reason`` is that of its case, once no message has helped."""
-    times = row.resends.times
+    times = row.resent_times
     too_old = row.order.too_old_to_start(now)
     # The starter refuses an order that is too old, but the last message may still be on its way.
     wait = timing.start_wait * (1 if too_old else START_WAITS[min(times, MOST_RESENDS)])
-    if now - max(from_iso(row.state.express_at or row.order.created_at), row.resends.last) < wait:
+    if now - max(from_iso(row.state.express_at or row.order.created_at), row.resent_at) < wait:
         return None
     return reason if too_old or times >= MOST_RESENDS else Act.SEND_AGAIN
 

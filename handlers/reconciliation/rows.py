@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Final
 
 from handlers.common.clock import from_iso, iso
 from handlers.common.expressions import Stored, item_of
-from handlers.common.table import Table, integer, member, optional_integer, optional_text, submap, text
+from handlers.common.table import Table, member, optional_integer, optional_text, submap, text
 from handlers.order import row
 from handlers.order.cases import CaseList, SaleCause
 from handlers.order.ledger import LedgerCharge, charge_from, refunds_from
@@ -88,14 +88,6 @@ class HumanCase:
 
 
 @dataclass(frozen=True)
-class Resends:
-    """How often the order's message was sent again, and when last (epoch seconds)."""
-
-    times: int = 0
-    last: int = 0
-
-
-@dataclass(frozen=True)
 class ReconcilerRow:
     """One order, consistently read."""
 
@@ -108,7 +100,8 @@ class ReconcilerRow:
     charge: LedgerCharge | None
     refunds: tuple[Refund, ...]
     case: HumanCase | None
-    resends: Resends
+    resent_times: int  # how often its message was sent again
+    resent_at: int  # when last, in epoch seconds
 
     @property
     def order_id(self) -> str:
@@ -142,7 +135,8 @@ class ReconcilerRows:
             charge=charge_from(item),
             refunds=refunds_from(item),
             case=_case(item),
-            resends=_resent(item),
+            resent_times=optional_integer(item, row.Resent.TIMES) or 0,
+            resent_at=optional_integer(item, row.Resent.AT) or 0,
             state=OrderState(item),
         )
 
@@ -190,7 +184,7 @@ class ReconcilerRows:
 
     def count_resend(self, order: ReconcilerRow) -> bool:
         """Count one more message of an order without an execution, before it is sent. False if the order changed."""
-        times = order.resends.times
+        times = order.resent_times
         when = row.STATUS.equals(order.status) & (row.Resent.TIMES.equals(times) if times else row.RESENT.absent)
         counted = row.RESENT.set({row.Resent.TIMES: times + 1, row.Resent.AT: int(self._now())})
         return self._table.write(order.order_id, counted, when=when)
@@ -238,9 +232,3 @@ def _case(item: Item) -> HumanCase | None:
         opened_at=None if opened is None else from_iso(opened),
         reason=optional_text(item, row.Case.REASON),
     )
-
-
-def _resent(item: Item) -> Resends:
-    if row.RESENT not in item:
-        return Resends()
-    return Resends(integer(item, row.Resent.TIMES), integer(item, row.Resent.AT))

@@ -71,7 +71,7 @@ def _attempt(name: StepName, work: Step, event: object, request_id: str) -> Resu
         failure = as_cesta_error(order_id, error)
         stack = _stack(error)
     else:
-        # Every order pays for this line five times, so it is the metric's, and has nothing that its log group tells.
+        # Each order logs this five times, so it shares the metric's log line and omits the function's name.
         done = {"level": "INFO", "message": "step done", **keys, "function_request_id": request_id}
         emit(Metric.STEP_DONE, texts={**done, "result": dict(result)})
         return result

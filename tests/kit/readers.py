@@ -5,8 +5,10 @@ from types import SimpleNamespace
 import pytest
 
 from api.chalicelib.order_status import order_view
+from handlers.common.expressions import Attribute
 from handlers.common.table import MalformedItemError, Projection, Table
 from handlers.events.contract import events_of
+from handlers.order import row
 from handlers.order.orders import Orders
 from handlers.order.state import Answer, OrderState
 from handlers.reconciliation.rows import ReconcilerRows
@@ -48,6 +50,13 @@ def _kind(value, name=""):
     return held if name in _CHOICES else held == "0"
 
 
+def _undeclared(item):
+    """The members of its maps that `handlers.order.row` does not have."""
+    groups = {"cobranca": row.Charge, "caso": row.Case, "entrega": row.Shipment, "espera": row.Looks}
+    declared = {name for group in groups.values() for name in vars(group).values() if isinstance(name, Attribute)}
+    return {f"{name}.{member}" for name in groups if name in item for member in item[name]["M"]} - declared
+
+
 def compare(item):
     """Each reader gets the row through its own projection."""
     order_id = item["pedidoId"]["S"]
@@ -64,6 +73,7 @@ def compare(item):
     listed = list_item(OrderState(Projection(item, LISTED_ATTRIBUTES)), reserved=False)
     on_the_list = item.get("lista", {}).get("S")
 
+    assert "migradoEm" in item or not _undeclared(item)
     assert (page.status, page.stage) == (get["status"], get["etapa"]), item
     assert listed.money == page.money, item
     assert listed.waits == (on_the_list == "ESPERA"), item
