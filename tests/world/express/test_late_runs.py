@@ -2,11 +2,14 @@
 
 import pytest
 
-from tests.inprocess.cancelling import cancel
+from tests.inprocess.cancelling import cancel, get
 from tests.inprocess.functions import STOCK_TABLE
 from tests.inprocess.world import Order
-from tests.kit.bus import Bus, get
-from tests.world.express.lane import SOLD, UNDONE, Lane
+from tests.kit.bus import Bus
+from tests.kit.lane import Lane
+from tests.kit.shop import SOLD, UNDONE
+
+pytestmark = pytest.mark.usefixtures("here")
 
 
 def timeless(value):
@@ -23,7 +26,7 @@ def test_every_field_of_every_event_is_the_same_in_either_lane(card, end, events
     def heard(*, express):
         world = Lane(Order(card_token=card), express=express)
         bus = Bus(world)
-        world.ends(end)
+        world.rest().ends(end)
         return [(event["detail-type"], timeless(event["detail"])) for event in bus.drain()]
 
     assert len(standard := heard(express=False)) == events
@@ -33,11 +36,12 @@ def test_every_field_of_every_event_is_the_same_in_either_lane(card, end, events
 def test_a_late_run_takes_nothing_back_from_a_customer_who_cancelled():
     world = Lane()
     shelves = {sku: product["saldo"] for sku, product in world.tables[STOCK_TABLE].items()}
-    world.ends(SOLD)
+    world.rest().ends(SOLD)
     cancel(world)
-    world.ends(SOLD)
+    world.rest()
     late = world.double()
-    world.ends(SOLD)
+    world.rest()
+    assert (world.status("p-1"), world.stock_now()[1], world.is_case, world.broken()) == (SOLD, "EFETIVADA", False, [])
     assert late.status == "SUCCEEDED"
     assert [(payment["captured"], payment["refunded"]) for payment in world.payments()] == [(21_000, 21_000)]
     assert {sku: product["saldo"] for sku, product in world.tables[STOCK_TABLE].items()} == shelves
