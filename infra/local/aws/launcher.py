@@ -476,6 +476,7 @@ def apply_patches() -> None:
     express.run_express(stepfunctions, cloudwatch, cloudwatch_logs, patience)
     patient.stretch_functions(lambda_runtime, patience)
     patient.stretch_tasks(stepfunctions, patience)
+    patient.keep_idle_connections()
     if patience > 1:
         patient.floor_waits(stepfunctions)
 

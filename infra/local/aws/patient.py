@@ -7,6 +7,7 @@ They stretch the emulator's clocks and leave what is deployed as it is: definiti
 from __future__ import annotations
 
 import time
+from importlib import import_module
 from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any, Final
 
@@ -48,3 +49,13 @@ def floor_waits(stepfunctions: Any) -> None:
         time.sleep(max(seconds * stepfunctions._SFN_WAIT_SCALE, min(seconds, SHORTEST_WAIT_SECONDS), 0))
 
     stepfunctions._scaled_sleep = sleep
+
+
+def keep_idle_connections() -> None:
+    """Leave it to the client to close an idle connection.
+
+    The emulator's server closes one after 75 s. On a busy machine it may do so although a request has arrived, and
+    that request is lost.
+    """
+    config: Any = import_module("hypercorn.config").Config
+    config.keep_alive_timeout = property(lambda _: None, lambda _, _seconds: None)

@@ -43,6 +43,7 @@ from infra.local.gateway.answers import UNAVAILABLE, Answer, RefusedError
 from infra.local.gateway.core import Gateway
 from infra.local.gateway.customer import PAGES
 from infra.local.web_pages import ProgramsOnly
+from infra.patience import WAIT_SECONDS
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -56,7 +57,6 @@ CREDENTIAL_VARIABLES: Final = {
 
 MAX_BODY_BYTES: Final = 64 * 1024
 DRAIN_BYTES: Final = 1024 * 1024
-IDLE_SECONDS: Final = 120  # how long a connection may stay open without a request
 
 POLL_SECONDS: Final = 0.1
 
@@ -93,7 +93,7 @@ class _Request(ProgramsOnly):
     # Without it each answer waits up to 40 ms for the client's delayed ACK.
     disable_nagle_algorithm = True
     wbufsize = -1
-    timeout = IDLE_SECONDS
+    timeout = WAIT_SECONDS  # how long a connection may stay open without a request
 
     def do_GET(self) -> None:  # noqa: N802 - the name http.server calls
         self._respond()
