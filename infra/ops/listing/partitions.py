@@ -126,7 +126,7 @@ def _read(stack: DeployedStack, partition: IndexPartition, span: Span, most: int
     entries: list[Entry] = []
     last = None
     # Mostly the first few are enough. A limit counts what the filter drops too, so the other pages are whole ones.
-    for limit in (10 * most if partition.only else most + 10, *[10_000] * _PAGES):
+    for limit in (most + 10 if partition.only is None else 10 * most, *[10_000] * _PAGES):
         page = partition.query(stack, span, last, ScanIndexForward=forward, Limit=limit)
         entries += (Entry(partition.time_of(item), text(item, row.ID)) for item in page["Items"])
         last = page.get("LastEvaluatedKey")

@@ -1,0 +1,23 @@
+"""The queries behind the list of orders. What they find is tested on the emulator, in tests/stack/panel."""
+
+from types import SimpleNamespace
+
+import pytest
+
+from infra.ops.deployed_stack import DeployedStack
+from infra.ops.listing.partitions import ALWAYS, TABS, newest
+
+
+@pytest.mark.parametrize(
+    ("partition", "only", "limit"),
+    [
+        (TABS["confirmed"][0], None, 15),
+        (TABS["running"][0], "attribute_not_exists(#esperaDesde)", 50),
+        (TABS["all"][0].with_words(["mug", "blue"]), "contains(#busca, :v3) AND contains(#busca, :v4)", 50),
+    ],
+)
+def test_a_filtered_list_reads_further_because_the_limit_counts_what_is_dropped(partition, only, limit):
+    asked = []
+    client = SimpleNamespace(query=lambda **request: asked.append(request) or {"Items": []})
+    newest(DeployedStack("prod", "us-east-1", "1", lambda _: client), [partition], ALWAYS, 5)
+    assert [(request.get("FilterExpression"), request["Limit"]) for request in asked] == [(only, limit)]
