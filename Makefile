@@ -8,7 +8,7 @@ UV     := 0.13.9
 # uv installs no bytecode. Where Python may write none either, every process would compile the SDKs again.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help demo test test-all check fresh local api policies format clean setup lock iam provider provider-record bench fuzz mutation scale campaign screenshots crash stateful worked-example
+.PHONY: help demo test test-all check fresh local api policies format clean setup lock iam provider provider-record bench fuzz mutation scale campaign screenshots crash simulate stateful worked-example
 .DEFAULT_GOAL := demo
 
 help: ## this list
@@ -64,8 +64,11 @@ bench: $(READY) ## how long a POST, cold starts and the daily commands take -> d
 crash: $(READY) ## inject a crash at every crash point; CRASH=--all or --pairs for more
 	$(BIN)/python -m tests.exhaustive.crash $(CRASH)
 
-stateful: $(READY) ## orders, faults, decisions and time in any order; SEED=7 EXAMPLES=5000 for others
-	$(BIN)/python -m tests.exhaustive.stateful --seed $(or $(SEED),1) --examples $(or $(EXAMPLES),1000)
+simulate: $(READY) ## all features and faults together, in virtual time; SIM="--seed 7 --seconds 300", or SIM=--help
+	$(BIN)/python -m tests.simulation $(SIM)
+
+stateful: $(READY) ## the same, by a number of stories; SEED=7 EXAMPLES=5000 for others
+	$(BIN)/python -m tests.simulation --seed $(or $(SEED),1) --stories $(or $(EXAMPLES),1000)
 
 iam: $(READY) ## take one permission away at a time: orders are denied and still end well
 	CESTA_IAM=completo $(BIN)/python -m pytest tests/stack/iam/test_removals.py -q

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from functools import lru_cache
 from typing import TYPE_CHECKING, Any, ClassVar, TypeVar, cast
 
 from botocore.exceptions import ClientError
@@ -164,13 +163,7 @@ class FakeDynamo:
         if "ProjectionExpression" not in request:
             whole = self._table(request).get(self._key(request))
             return {} if whole is None else {"Item": copied(whole)}
-        names = request["ExpressionAttributeNames"]
-
-        def parse() -> frozenset[tuple[str, ...]]:
-            check_placeholders(request["ProjectionExpression"], names, {})
-            return _paths(request["ProjectionExpression"], frozenset(names.items()))
-
-        paths = _validated("GetItem", parse)
+        paths = _projected(request["ProjectionExpression"], request["ExpressionAttributeNames"])
         item = self._table(request).get(self._key(request))
         if item is None:
             return {}
@@ -181,11 +174,11 @@ class FakeDynamo:
         hash_key, sort_key = self.indexes[request["IndexName"]]
         expression, projected = request["KeyConditionExpression"], request["ProjectionExpression"]
 
-        def parse() -> tuple[frozenset[tuple[str, ...]], Callable[[Scope], bool]]:
+        def parse() -> tuple[Collection[tuple[str, ...]], Callable[[Scope], bool]]:
             check_placeholders(f"{expression} {projected}", names, values)
             if names[expression.split(" ")[0]] != hash_key or " = " not in expression.partition(" AND ")[0]:
                 raise InvalidExpressionError("the hash key of the index wants an equality")
-            return _paths(projected, frozenset(names.items())), condition(expression)
+            return _paths(projected, names), condition(expression)
 
         paths, wanted = _validated("Query", parse)
         # Sparse: an item without both keys is not in the index; and a query reads one partition of it.
@@ -301,25 +294,36 @@ class _Pages:
             request["ExclusiveStartKey"] = page["LastEvaluatedKey"]
 
 
-@lru_cache
-def _paths(projected: str, names: frozenset[tuple[str, str]]) -> frozenset[tuple[str, ...]]:
-    """What a ProjectionExpression asks for; the same few are asked again and again."""
-    scope = Scope({}, dict(names), {})
-    return frozenset(scope.path(parts) for parts in projection(projected))
+_CHECKED: dict[str, tuple[dict[str, str], tuple[tuple[str, ...], ...]]] = {}
+"""By ProjectionExpression, its last names and paths: the same few reads are made again and again."""
+
+
+def _projected(projected: str, names: dict[str, str]) -> tuple[tuple[str, ...], ...]:
+    if projected not in _CHECKED or _CHECKED[projected][0] != names:
+        _validated("GetItem", lambda: check_placeholders(projected, names, {}))
+        _CHECKED[projected] = dict(names), _validated("GetItem", lambda: _paths(projected, names))
+    return _CHECKED[projected][1]
+
+
+def _paths(projected: str, names: dict[str, str]) -> tuple[tuple[str, ...], ...]:
+    """What a ProjectionExpression asks for."""
+    return tuple(map(Scope({}, names, {}).path, projection(projected)))
 
 
 def _only(item: Item, paths: Collection[tuple[str, ...]]) -> Item:
     kept: Item = {}
     for path in paths:
-        value: dict[str, Any] | None = {"M": item}
-        for name in path:
+        value: dict[str, Any] | None = item.get(path[0])
+        if value is None:
+            continue
+        for name in path[1:]:
             value = value["M"].get(name) if value is not None else None
         if value is None:
             continue
         into = kept
         for name in path[:-1]:
             into = cast("Item", into.setdefault(name, {"M": {}})["M"])
-        into[path[-1]] = copied({"": value})[""]
+        into[path[-1]] = {"M": copied(value["M"])} if "M" in value else value
     return kept
 
 

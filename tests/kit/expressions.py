@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass
 from decimal import Decimal
-from functools import lru_cache
+from functools import cache
 from operator import eq, ge, gt, le, lt
 from typing import TYPE_CHECKING, Any
 
@@ -51,12 +51,12 @@ def check_placeholders(expressions: str, names: Mapping[str, str], values: Mappi
         raise InvalidExpressionError(f"placeholders undefined or unused: {sorted(strange)}")
 
 
-@lru_cache
+@cache
 def _placeholders(expressions: str) -> frozenset[str]:
     return frozenset(re.findall(r"[#:]\w+", expressions))
 
 
-@dataclass(frozen=True)
+@dataclass(slots=True)
 class Scope:
     """An item and the placeholders of the request about it."""
 
@@ -68,6 +68,8 @@ class Scope:
         return tuple([self.names[part] if part.startswith("#") else part for part in parts])
 
     def get(self, parts: Path) -> Attribute | None:
+        if len(parts) == 1:
+            return self.item.get(self.names.get(parts[0], parts[0]))
         return _lookup(self.item, self.path(parts))
 
 
@@ -208,7 +210,7 @@ def _compare(left: Attribute | None, operator: str, right: Attribute | None) -> 
     return _COMPARISONS[operator](a, b)
 
 
-@lru_cache
+@cache
 def condition(text: str) -> Callable[[Scope], bool]:
     """The predicate of a ConditionExpression."""
     parser = _Parser(text)
@@ -217,7 +219,7 @@ def condition(text: str) -> Callable[[Scope], bool]:
     return predicate
 
 
-@lru_cache
+@cache
 def projection(text: str) -> tuple[Path, ...]:
     """The paths, placeholders and all, of a ProjectionExpression."""
     parser = _Parser(text)
@@ -261,7 +263,7 @@ def _parent(item: Attributes, path: Path) -> Attributes:
     return parent["M"]
 
 
-@lru_cache
+@cache
 def update(text: str) -> Callable[[Scope], tuple[Attributes, set[Path]]]:
     """The effect of an UpdateExpression of SET and REMOVE clauses."""
     parser = _Parser(text)

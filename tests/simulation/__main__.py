@@ -15,6 +15,8 @@ from tests.simulation.story import plan_of, play
 from tests.simulation.telling import shrink, tell
 
 _PROGRESS_SECONDS = 10
+_OVERTIME = 3
+"""Any change of the code shifts what the seeds reach, so `--complete` searches up to so many times its limit."""
 
 
 @click.command()
@@ -22,7 +24,7 @@ _PROGRESS_SECONDS = 10
 @click.option("--seconds", type=float, help="Stop after so many seconds of processor time.  [default: 60]")
 @click.option("--orders", type=int, help="Stop after so many orders.")
 @click.option("--stories", type=int, help="Stop after so many stories.")
-@click.option("--complete", is_flag=True, help="Fail unless every state, loss and expected failure was reached.")
+@click.option("--complete", is_flag=True, help="Fail if a state, loss or expected failure is never reached.")
 @click.option("--find", metavar="NAME", help="Stop at this expected failure as at a new one, and tell it.")
 @click.option("--keep-going", is_flag=True, help="List the failures in one line each, and shrink none.")
 @click.option("--calls", is_flag=True, help="Tell a failure with every call to the outside.")
@@ -38,7 +40,7 @@ def main(seed, seconds, orders, stories, complete, find, keep_going, calls):
     def fails(finding):
         return finding.expected in (None, find)
 
-    for number in itertools.islice(itertools.count(seed), stories):
+    for number in itertools.count(seed):
         story = _play(number)
         failures = list(filter(fails, story.findings))
         if failures and not keep_going:
@@ -50,14 +52,15 @@ def main(seed, seconds, orders, stories, complete, find, keep_going, calls):
         )
         reached += counters.count(story)
         spent = time.process_time() - began
-        if spent >= seconds or total["orders"] >= (orders or math.inf):
+        done = max(spent / seconds, total["orders"] / (orders or math.inf), total["stories"] / (stories or math.inf))
+        if done >= (_OVERTIME if complete and _missed(reached) else 1):
             break
         if spent >= reported + _PROGRESS_SECONDS:
             reported = spent
             click.echo(f"seed {number}: {_summary(total, spent)}", err=True)
-    missed = _show(reached)
+    _show(reached)
     click.echo(f"\nSeeds {seed} to {number}: {_summary(total, spent)}")
-    if complete and missed:
+    if complete and (missed := _missed(reached)):
         sys.exit(
             f"Never reached: {', '.join(missed)}.\nIf an expected failure is fixed, delete it in judge/expected.py."
         )
@@ -89,11 +92,13 @@ def _summary(total, seconds):
 
 
 def _show(reached):
-    """Print the counters, and return the names of those that stayed at 0."""
     for kind, names in counters.names().items():
         click.echo(f"\n{kind}")
         for name in names:
             click.echo(f"{reached[name]:8,} {name}")
+
+
+def _missed(reached):
     return [name for names in counters.names().values() for name in names if not reached[name]]
 
 

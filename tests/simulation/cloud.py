@@ -188,6 +188,7 @@ class _Queues(FakeSqs):
         declared = cloud.deployed.queues
         queues = {url: Queue(one["messageRetentionSeconds"]) for url, one in declared.items()}
         super().__init__(queues, cloud.outside, lambda: cloud.now)
+        self.backlog = 0.1  # the most seconds until a message reaches the starter
         self.sent = []  # every message: its queue and its body
         self._cloud = cloud
         self._visibility = declared[CREATED]["visibilityTimeoutSeconds"]
@@ -195,9 +196,11 @@ class _Queues(FakeSqs):
 
     def put(self, url, body):
         self.sent.append((url, body))
+        message = super().put(url, body)
         if url == CREATED:
-            self._cloud.after(self._cloud.dice("SQS").expovariate(20), self._deliver)
-        return super().put(url, body)
+            message.visible_at += self._cloud.dice("SQS").random() * self.backlog
+            self._cloud.at(message.visible_at, self._deliver)
+        return message
 
     def _deliver(self):
         cloud, queue = self._cloud, self.queues[CREATED]

@@ -148,7 +148,8 @@ def closed_by_a_person(order):
 
 @state
 def reopened_after_it_failed(order):
-    return order.announced("PedidoFalhou") and order.announced("PedidoEmAnalise")
+    failed, reviewed = order.announced("PedidoFalhou"), order.announced("PedidoEmAnalise")
+    return failed and reviewed and failed[0]["sequencia"] < reviewed[-1]["sequencia"]
 
 
 @state
@@ -194,3 +195,8 @@ def event_published_twice(order):
 @state
 def function_timed_out(order):
     return any(what == "its time is over" for _, _, what in order.faults)
+
+
+@state
+def authorisation_expired(order):
+    return _failed(order, "CapturarPagamento", "AutorizacaoVencidaError")

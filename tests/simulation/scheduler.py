@@ -18,6 +18,8 @@ from tests.inprocess.world import START
 CALL_SECONDS = 0.01
 """What a call takes on average."""
 STALL_SECONDS = 3
+FREEZE_SECONDS = 40
+"""Longer than most functions may run."""
 
 
 class Scheduler:
@@ -117,7 +119,7 @@ class Scheduled(Process):
 
     def _latency(self):
         if self.world.stalls and not self.spared and self.dice.random() < self.world.stalls:
-            return self.dice.random() * STALL_SECONDS
+            return self.dice.random() * (STALL_SECONDS if self.dice.random() < 0.98 else FREEZE_SECONDS)
         return self.dice.expovariate(1 / CALL_SECONDS)
 
     def _wait_until(self, when):

@@ -69,12 +69,21 @@ class Shop(Cloud):
         self.running.wait(register)
 
     def pick(self, among, name=lambda one: one.id):
-        """One of them, preferably the one whose order is being worked on. Others' absence does not change which."""
+        """One of them, mostly one whose order is being worked on or unfinished: that is where the races are.
+
+        The choice does not depend on who else is there, so it survives the shrinking of a story.
+        """
         among, salt = list(among), self.running.dice.getrandbits(32)
         if not among:
             raise NobodyError
         busy = self.calls[-1][2] if self.calls and salt % 3 else None
-        return min(among, key=lambda one: (name(one) != busy, zlib.crc32(f"{name(one)}{salt}".encode()) * salt % 9973))
+        rows = self.dynamo.tables[ORDERS]
+
+        def rank(one):
+            ended = busy is None or not rows.get(name(one), {}).keys() & {"pendenteDesde", "cancelando"}
+            return name(one) != busy, ended, zlib.crc32(name(one).encode()) * salt % 9973
+
+        return min(among, key=rank)
 
     def orders(self, *statuses):
         """The purchases whose orders are stored, if they have one of these statuses."""

@@ -62,7 +62,8 @@ def plan_of(seed):
     for move in MOVES.values():
         if move.feature in features:
             own = Random(f"{seed}/{move.name}")
-            for _ in range(int(busy * (move.per_story + move.per_order * orders) + own.random())):
+            often = busy * own.choice((1, 1, 1, 1, 1, 5) if move.per_order else (1,))
+            for _ in range(int(often * (move.per_story + move.per_order * orders) + own.random())):
                 seconds = max(own.choice(ordered_at) + own.choice(move.delays) * own.random(), 0)
                 timed.append((seconds, move.name, own.choice((0, own.randint(1, 25)))))
     moves = (Planned(number, name, at, calls) for number, (at, name, calls) in enumerate(sorted(timed), 1))
@@ -71,7 +72,13 @@ def plan_of(seed):
 
 def play(plan):
     """Make the moves, let the trouble end, and judge. Then people deal with every case, and it is judged again."""
-    shop, evidence = Shop(plan.seed, plan.features), []
+    shop, evidence, findings = Shop(plan.seed, plan.features), [], {}
+
+    def judge_at_rest():
+        _rest(shop)
+        evidence.append(examination.examine(shop))
+        for finding in judge.findings(evidence[-1]):
+            findings.setdefault((finding.rule, finding.subject, finding.expected), finding)
 
     def direct():
         for setup in SETUPS:
@@ -79,16 +86,13 @@ def play(plan):
                 setup.act(shop, shop.dice(setup.act.__name__))
         for planned in plan.moves:
             shop.meanwhile(f"move {planned.number}", partial(_make, shop, planned))
-        _rest(shop)
-        evidence.append(examination.examine(shop))
+        judge_at_rest()
         if evidence[-1].cases:
             shop.meanwhile("on-call", partial(support.clear_the_list, shop))
-            _rest(shop)
-            evidence.append(examination.examine(shop))
+            judge_at_rest()
 
     with _surroundings(shop) as shop.patches:
         shop.run(until=shop.meanwhile("director", direct))
-    findings = {(one.rule, one.subject): one for seen in reversed(evidence) for one in judge.findings(seen)}
     return Story(plan, shop, evidence, list(findings.values()))
 
 

@@ -39,7 +39,7 @@ def tell(story, findings, *, calls=False):
     if calls:
         lines += [(at, f"    {about}: {who}: {call} {moment or ''}") for at, who, about, call, moment in shop.calls]
     else:
-        lines += [(at, f"  {about}: {who}: {what}") for about, all_ in shop.suffered.items() for at, who, what in all_]
+        lines += [(at, f"  {about}: {who}: {what}") for about, met in shop.suffered.items() for at, who, what in met]
     for order in story.evidence[-1].orders:
         name = order.purchase.name
         lines += [(one.at, f"  {name}: {one.state} fails with {one.error}") for one in order.failures]
@@ -56,14 +56,14 @@ def tell(story, findings, *, calls=False):
 
 
 def _without_repeats(lines):
-    """An attempt that fails as the last ones did is only counted."""
+    """Until somebody does something, a failure that repeats is only counted."""
     kept, recent = [], {}
     for at, line in lines:
         if line in recent:
             recent[line][2] += 1
             continue
         kept.append([at, line, 1])
-        recent = {**recent, line: kept[-1]} if " fails with " in line else {}
+        recent = {**recent, line: kept[-1]} if line.startswith("  ") and not line.startswith("    ") else {}
     return [f"{_clock(at)}  {line}" + (f" ({times} times)" if times > 1 else "") for at, line, times in kept]
 
 

@@ -4,7 +4,7 @@ import json
 import math
 import re
 from collections.abc import Callable
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 
 from urllib3.exceptions import ProtocolError
 
@@ -79,7 +79,7 @@ class Wire:
         now = self._cloud.now
         trouble = next((one for one in self.troubles if one.since <= now < one.until and one.hits(request)), None)
         answer = carry_out() if trouble is None else trouble.answer(carry_out)
-        request = replace(request, status=0 if answer.lost else answer.status, trouble=trouble)
+        request = request._replace(status=0 if answer.lost else answer.status, trouble=trouble)
         self.requests.append(request)
         for watch in self.watchers:
             watch(request)

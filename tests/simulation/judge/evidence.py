@@ -6,8 +6,7 @@ from datetime import datetime
 from typing import NamedTuple
 
 
-@dataclass(frozen=True)
-class Request:
+class Request(NamedTuple):
     """A request of Cesta's that reached the gateway."""
 
     at: float
@@ -75,7 +74,7 @@ class Purchase:
     stopped: bool = False  # its Standard execution was
     gave_up: bool = False
     left_at: float | None = None  # its customer closed the page before there was anything to pay
-    acted_at: float | None = None  # its customer, at the bank
+    bank_action: str = ""  # what its customer last did at the bank
     cancelled_by: dict = field(default_factory=dict)  # by the number that the API answered
     decisions: list = field(default_factory=list)  # that people asked for
     reversals: list = field(default_factory=list)
@@ -104,6 +103,8 @@ class Notes:
     supplied: Counter = field(default_factory=Counter)  # units by SKU: at the start, delivered and adjusted
     balances: dict = field(default_factory=lambda: defaultdict(list))  # by SKU: when, and the free units from then on
     price_changes: list = field(default_factory=list)  # when, and of which SKU
+    places: int = 500  # for orders that wait for the gateway inside their executions
+    old_rows: set = field(default_factory=set)  # the ids of orders that an earlier release accepted
     counts: list = field(default_factory=list)
     settings: list = field(default_factory=list)  # when, and all of them from then on
 

@@ -4,7 +4,7 @@ Delete one together with its fault: `--complete`, which CI uses, fails if one of
 """
 
 from tests.simulation.judge import safety, sales, truth
-from tests.simulation.judge.losses import bank_answered_at, last_failures, met
+from tests.simulation.judge.losses import bank_answered_at, last_failures
 from tests.simulation.judge.rules import expected
 
 # --- Money that moves outside Cesta ---
@@ -32,8 +32,13 @@ def a_count_misses_restocks_that_are_under_way(evidence):
 
 @expected(truth.get_shows_the_gateway_s_amounts, truth.nobody_is_told_that_kept_money_was_not_charged)
 def a_late_pix_is_not_recorded(order, evidence):
-    failed_at = order.announced_at("PedidoFalhou")
-    return order.purchase.method == "pix" and failed_at is not None and (order.purchase.acted_at or 0) > failed_at
+    return order.purchase.bank_action == "pay_after_cancel"
+
+
+@expected(truth.get_shows_the_gateway_s_amounts)
+def a_capture_after_the_case_was_closed_is_not_recorded(order, evidence):
+    purchase = order.purchase
+    return purchase.settled_in_dashboard and "close" in purchase.decisions and not order.shown["pagoCentavos"]
 
 
 @expected(truth.get_does_not_say_ship_what_is_held)
@@ -62,7 +67,7 @@ def one_answer_of_a_bank_ends_the_wait_of_the_others(order, evidence):
 
 @expected(sales.a_good_order_is_sold)
 def a_bank_that_cannot_be_asked_counts_as_a_decline(order, evidence):
-    return met(order, "no bank") and order.shown["motivo"] == "CartaoRecusadoError"
+    return any(one.status == 402 and one.trouble and one.trouble.kind == "no bank" for one in order.requests)
 
 
 @expected(sales.a_good_order_is_sold)
@@ -86,7 +91,7 @@ def orders_with_other_trouble_take_every_waiting_place(order, evidence):
         for other in evidence.orders
         if any(one.error == "GatewayForaDoArError" and abs(one.at - accepted_at) < 600 for one in other.failures)
     ]
-    return len(waiting) >= 3
+    return len(waiting) >= evidence.notes.places
 
 
 # --- A rush ---
@@ -95,4 +100,4 @@ def orders_with_other_trouble_take_every_waiting_place(order, evidence):
 @expected(sales.a_good_order_is_sold)
 def contention_for_stock_cancels_an_order(order, evidence):
     conflicts = [what for _, function, what in order.faults if "meets another transaction" in what]
-    return len(conflicts) > 4 and all(one.state != "CobrarPagamento" for one in order.failures) and not order.payments
+    return len(conflicts) > 4 and sum(one.state == "ReservarEstoque" for one in order.failures) > 4

@@ -111,7 +111,7 @@ def no_unit_both_ships_and_goes_back_on_sale(order, evidence):
     """Unless somebody said that it came back."""
     parcel, said = order.purchase.parcel, "cancel --restock" in order.purchase.decisions
     if parcel is not None:
-        unasked = ("cliente",) if said else ("cliente", "suporte")
+        unasked = ("cliente", "loja") if said else ("cliente", "loja", "atendimento")
         restocked = cancelled_units(order, lambda one: one["restock"] and one["origin"] in unasked)
         if twice := Counter(parcel.units) + restocked - Counter(order.purchase.units):
             yield f"{dict(twice)} were packed, and also put back on sale"
@@ -164,6 +164,23 @@ def an_order_ends_or_is_a_case(order, evidence):
     unfinished = [one for one in order.shown["cancelamentos"] if one["estado"] != "CONCLUIDO"]
     if (order.shown["status"] not in _ENDED or order.running or unfinished) and not order.case:
         yield f"it is {order.shown['status']}, something of it is unfinished, and no case is open"
+
+
+@rule
+def a_confirmation_is_final(order, evidence):
+    if order.announced("PedidoConfirmado") and not order.confirmed:
+        yield f"it was announced as confirmed, and is {order.shown['status']}"
+
+
+@rule
+def a_person_is_called_only_for_a_reason(order, evidence):
+    """Customers may click twice, give up or cancel at any moment: none of that is a case."""
+    purchase = order.purchase
+    trouble = order.faults or any(one.failed for one in order.requests) or purchase.stopped or purchase.reversals
+    failed_refund = any(one["status"] == "failed" for payment in order.payments for one in payment["refunds"])
+    late = failed_refund or purchase.bank_action == "pay_after_cancel"
+    if order.case and not (trouble or late):
+        yield f"it is a case ({order.case}), and neither AWS nor the gateway made any trouble for it"
 
 
 @rule

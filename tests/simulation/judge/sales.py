@@ -6,8 +6,11 @@ from tests.simulation.judge.evidence import during
 from tests.simulation.judge.rules import LOSSES, rule
 
 PROMPTLY = 10 * 60
+"""Seconds. They leave room for a slow queue, and for a starter that crashes twice."""
 _RECOVERY_SECONDS = 3600
 """After an outage, orders may be let through slowly for so long."""
+_ORDERS_THAT_LOOK_LIKE_ONE = 5
+"""So many failing cards cannot be told from an outage."""
 
 
 @rule
@@ -25,8 +28,9 @@ def an_untroubled_order_is_sold_promptly(order, evidence):
         return
     since = purchase.began_at - _RECOVERY_SECONDS
     troubled = any(one.since < sold_at and since < one.until and one.stops_cards for one in evidence.troubles)
-    failing = any(one.failed and one.operation == "confirm" and since < one.at < sold_at for one in evidence.requests)
-    if not (troubled or failing or order.faults or order.failures or purchase.stopped or evidence.faults.get("queue")):
+    cards = (one for one in evidence.requests if one.operation == "confirm" and not one.is_pix)
+    failing = len({one.order for one in cards if one.failed and since < one.at < sold_at}) >= _ORDERS_THAT_LOOK_LIKE_ONE
+    if not (troubled or failing or order.faults or order.failures or purchase.stopped):
         yield f"nothing was wrong with it, and it was sold after {(sold_at - purchase.accepted_at) // 60:.0f} minutes"
 
 
@@ -35,7 +39,8 @@ def is_lost(order, evidence):
     purchase = order.purchase
     if order.confirmed or purchase.excuse or purchase.broken or purchase.stopped:
         return False
-    if order.shown["motivo"] != "EstoqueInsuficienteError":
+    # Of two attempts that were refused, the second may only hear that the first one was.
+    if order.shown["motivo"] not in ("EstoqueInsuficienteError", "ReservaCanceladaError"):
         return True
     return all(
         min(during(evidence.notes.balances[sku], purchase.began_at, ended_at(order))) >= count

@@ -50,7 +50,8 @@ def get_does_not_say_ship_what_is_held(order, evidence):
 @rule
 def its_status_is_announced(order, evidence):
     last = max((one["detail"] for one in order.events), key=lambda detail: detail["sequencia"], default={})
-    if last.get("status") != order.shown["status"]:
+    unannounced = not last and order.purchase.id in evidence.notes.old_rows
+    if last.get("status") != order.shown["status"] and not unannounced:
         yield f"it is {order.shown['status']}, and listeners last heard {last.get('status')}"
 
 

@@ -68,6 +68,11 @@ def lagging_indexes(shop, dice):
     shop.dynamo.lag = dice.choice((0.2, 0.9))
 
 
+@setup("a long queue")
+def long_queue(shop, dice):
+    shop.sqs.backlog = dice.choice((5, 3 * MINUTE))
+
+
 @setup("lost events")
 def lost_events(shop, dice):
     shop.lost_events = dice.choice((0.5, 1))

@@ -7,7 +7,7 @@ from tests.inprocess.cancelling import customer, lines
 from tests.inprocess.world import HOUR, MINUTE
 from tests.simulation.judge.evidence import Purchase
 from tests.simulation.moves import AT_ONCE, SOON, VARIANTS, dashboard, gateway_faults, move, variant
-from tests.simulation.moves.stock import GIFT, GOODS, price_of
+from tests.simulation.moves.stock import GIFT, GOODS, price_of, some_units
 from tests.simulation.shop import SYSTEM
 
 PAGE_OPEN_SECONDS = 10 * MINUTE
@@ -86,7 +86,7 @@ def act(shop, purchase, action):
     with suppress(RefusedError):
         shop.gateway.act_for_order(purchase.id, action)
         shop.tell(f"the customer of {purchase.name} acts at the bank: {action}")
-        purchase.acted_at = shop.now
+        purchase.bank_action = action
         if action == "authenticate":
             gateway_faults.let_the_challenge_expire(shop, purchase)
         else:
@@ -218,8 +218,3 @@ def owner_cancels(shop, dice):
         shop.tell(f"the owner of {purchase.name} cancels {units or 'all'}: {answer.get('estado') or answer['type']}")
         if "numero" in answer:
             purchase.cancelled_by[answer["numero"]] = "owner"
-
-
-def some_units(dice, purchase):
-    """One unit, or none for everything that is left."""
-    return {} if dice.random() < 0.4 else {dice.choice(list(purchase.units)): 1}

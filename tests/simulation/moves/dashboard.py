@@ -7,7 +7,7 @@ from handlers.reconciliation.decisions import GATEWAY_SOURCE
 from tests.inprocess.functions import CONCILIADOR, DECIDER
 from tests.inprocess.world import HOUR, MINUTE
 from tests.simulation.judge.evidence import Reversal
-from tests.simulation.moves import ANY_TIME, AT_ONCE, move, setup
+from tests.simulation.moves import ANY_TIME, AT_ONCE, move, setup, support
 
 _EVENTS = "gateway events"
 
@@ -17,16 +17,20 @@ def refund_in_the_dashboard(shop, dice):
     _refund(shop, dice, *_pick(shop, lambda payment: _kept(payment) > 0))
 
 
-@move("dashboard captures", per_order=0.3, delays=(20 * MINUTE, HOUR))
+@move("dashboard captures", per_order=0.3, delays=(20 * MINUTE, HOUR, 3 * HOUR))
 def settle_a_hold_in_the_dashboard(shop, dice):
     """Somebody deals with a case's authorisation at the gateway, and may think better of it."""
-    purchase, payment = _pick(shop, lambda one: one["held"] and "esperaDesde" in shop.row(one["order"]))
+    purchase, payment = _pick(
+        shop, lambda one: one["held"] and shop.row(one["order"]).keys() & {"esperaDesde", "pagoEm"}
+    )
     verb, form = dice.choice((("capture", ""), ("capture", ""), ("capture", "amount_to_capture=700"), ("cancel", "")))
     if shop.gateway.in_the_dashboard(f"/v1/payment_intents/{payment['id']}/{verb}", form).status == 200:
         purchase.settled_in_dashboard = True
         shop.tell(f"in the dashboard, the authorisation of {purchase.name} gets a {verb} {form}")
-    if verb == "capture" and dice.random() < 0.5:
-        shop.sleep(dice.uniform(0, 5 * MINUTE))
+    shop.sleep(dice.uniform(0, 5 * MINUTE))
+    if (afterwards := dice.choice(("nothing", "refund", "refund", "cancel"))) == "cancel":
+        support.cancel(shop, purchase)
+    elif afterwards == "refund":
         _refund(shop, dice, purchase, next(one for one in shop.gateway.payments() if one["id"] == payment["id"]))
 
 

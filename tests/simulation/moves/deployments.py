@@ -3,12 +3,13 @@
 import sys
 from unittest.mock import patch
 
-from tests.inprocess.functions import MACHINE
+from tests.inprocess.functions import MACHINE, ORDERS
 from tests.inprocess.world import MINUTE
 from tests.simulation.deployment import older_sagas
 from tests.simulation.moves import SOON, move, setup
 
-FEW_PLACES = 3
+_ADDED_SINCE = {1: ("eventos",)}
+"""What POST writes into a row today, and did not when that saga version was released."""
 _VALUES = {
     "expressLane": (False, True),
     "warehouse": (False, True),
@@ -33,12 +34,16 @@ def express_lane(shop, dice):
     _deploy(shop, expressLane=True)
 
 
-@setup("few places")
+@setup()
 def few_places(shop, dice):
-    """So that a dozen orders fill the places of those that wait for the gateway."""
+    """In most stories a few orders fill the places of those that wait for the gateway."""
+    if dice.random() < 0.3:
+        return
+    shop.notes.places = dice.choice((1, 2, 8))
+    shop.tell(f"orders that wait for the gateway have {shop.notes.places} places")
     for name, module in list(sys.modules.items()):
         if name.startswith("handlers.") and "MOST_WAITING" in vars(module):
-            shop.patches.enter_context(patch.object(module, "MOST_WAITING", FEW_PLACES))
+            shop.patches.enter_context(patch.object(module, "MOST_WAITING", shop.notes.places))
 
 
 @setup("upgrades")
@@ -50,6 +55,14 @@ def begin_with_an_older_saga(shop, dice):
     _deploy(shop, expressLane=False)
     shop.tell(f"saga version {number} is deployed")
 
+    def as_its_release_wrote_it(order_id, old, new):
+        if shop.older_saga is not None and not old:
+            shop.notes.old_rows.add(order_id)
+            for name in _ADDED_SINCE.get(number, ()):
+                del new[name]
+
+    shop.dynamo.followers[ORDERS].insert(0, as_its_release_wrote_it)
+
     def upgrade():
         shop.machines.machines[MACHINE], shop.older_saga = newest, None
         _deploy(shop, expressLane=lane)
@@ -60,7 +73,7 @@ def begin_with_an_older_saga(shop, dice):
 
 @move("changed settings", per_story=1.5, delays=SOON)
 def change_a_setting(shop, dice):
-    name = dice.choice(sorted(_VALUES))
+    name = dice.choice(("warehouse", *sorted(_VALUES)))
     if shop.older_saga is None:
         _deploy(shop, **{name: dice.choice([value for value in _VALUES[name] if value != shop.settings[name]])})
         shop.tell(f"{name} is deployed as {shop.settings[name]}")

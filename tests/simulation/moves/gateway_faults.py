@@ -41,15 +41,46 @@ _NO_BANK = (
 )
 
 
-@move("outages", per_story=0.7, delays=_BEFORE_OR_AFTER)
+@move("outages", per_story=0.4, delays=_BEFORE_OR_AFTER)
 def total_outage(shop, dice):
     kind = dice.choice(("503", "503", "500", "silence"))
     _trouble(shop, dice, "everything", kind, SCOPES["everything"], ANSWERS[kind])
 
 
-@move("partial outages", per_story=1, delays=_BEFORE_OR_AFTER)
-def partial_outage(shop, dice):
-    scope, kind = dice.choice(("approvals", *list(SCOPES)[1:])), dice.choice(("503", "503", *ANSWERS))
+@move("outages", per_story=0.5, delays=_BEFORE_OR_AFTER)
+def outage_swallows_an_answer(shop, dice):
+    """It begins just when the gateway has done something, and has yet to say so."""
+    operation, pix = dice.choice((("confirm", True), ("confirm", False), ("capture", False), ("refund", False)))
+
+    def hits(request):
+        return (request.operation, request.is_pix) == (operation, pix)
+
+    def begin(carry_out):
+        shop.wire.troubles.remove(first)
+        shop.meanwhile(f"outage at a {operation}", lambda: total_outage(shop, dice))
+        return replace(carry_out(), seconds=MINUTE, lost=True)
+
+    first = Trouble("everything", "silence", hits, begin, shop.now, shop.now + 20 * MINUTE)
+    shop.wire.troubles.append(first)
+
+
+@move("authorisation outages", per_story=0.6, delays=_BEFORE_OR_AFTER)
+def authorisation_outage(shop, dice):
+    _partial_outage(shop, dice, dice.choice(("approvals", "approvals", "approvals", "authorisations", "new payments")))
+
+
+@move("Pix", per_story=0.6, delays=_BEFORE_OR_AFTER)
+def pix_outage(shop, dice):
+    _partial_outage(shop, dice, dice.choice(("Pix", "Pix codes")))
+
+
+@move("outages after the authorisation", per_story=0.7, delays=_BEFORE_OR_AFTER)
+def outage_after_the_authorisation(shop, dice):
+    _partial_outage(shop, dice, dice.choice(("captures", "voids and refunds", "look-ups")))
+
+
+def _partial_outage(shop, dice, scope):
+    kind = dice.choice(("503", "503", *ANSWERS))
     _trouble(shop, dice, scope, kind, SCOPES[scope], ANSWERS[kind])
 
 
@@ -95,8 +126,8 @@ def _refusing(shop, refusal):
 
 def _trouble(shop, dice, scope, kind, hits, answer):
     # Each order that waits costs some twenty attempts an hour, so long outages are rare.
-    seconds = dice.choices((20, 3 * MINUTE, 20 * MINUTE, 80 * MINUTE), (3, 4, 5, 1))[0] * dice.uniform(0.7, 1.3)
+    seconds = dice.choices((20, 3 * MINUTE, 25 * MINUTE, 80 * MINUTE), (2, 3, 6, 1))[0] * dice.uniform(0.7, 1.3)
     shop.wire.troubles.append(Trouble(scope, kind, hits, answer, shop.now, shop.now + seconds))
-    shop.tell(f"at the gateway, {scope} get {kind}")
+    shop.tell(f"trouble begins at the gateway: {kind} for {scope}")
     shop.sleep(seconds)
-    shop.tell(f"at the gateway, {scope} no longer get {kind}")
+    shop.tell(f"trouble ends at the gateway: {kind} for {scope}")

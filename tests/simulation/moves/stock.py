@@ -12,7 +12,7 @@ GIFT = "sku-brinde"
 @setup()
 def fill_the_shelves(shop, dice):
     for sku in (*GOODS, GIFT):
-        units = dice.choice((3, 10, 200)) if "scarcity" in shop.features else 200
+        units = dice.choice((5, 20, 200, 200)) if "scarcity" in shop.features else 200
         shop.dynamo.tables[STOCK_TABLE][sku] = new_product(Goods(sku, units, PRICE))
         shop.notes.supplied[sku] = units
         shop.notes.balances[sku].append((shop.now, units))
@@ -25,6 +25,11 @@ def fill_the_shelves(shop, dice):
 
 def price_of(shop, sku):
     return int(shop.product(sku)["precoCentavos"]["N"])
+
+
+def some_units(dice, purchase):
+    """One unit, or none for everything that is left."""
+    return {} if dice.random() < 0.4 else {dice.choice(list(purchase.units)): 1}
 
 
 @move("scarcity", per_story=1, delays=SOON)
@@ -46,10 +51,10 @@ def change_a_price(shop, dice):
     shop.notes.price_changes.append((shop.now, sku))
 
 
-@move("stock counts", per_story=2, delays=(*AT_ONCE, *SOON))
+@move("stock counts", per_order=0.1, delays=(*AT_ONCE, *SOON))
 def count_the_stock(shop, dice):
     """Somebody counts what is not sold, and may find a unit missing."""
-    sku, began = dice.choice(GOODS), shop.now
+    sku, began = dice.choice(list(shop.pick(shop.orders()).units)), shop.now
     before, coming_back = _unsold(shop, sku), _coming_back(shop, sku)
     missing = min(dice.choice((0, 1)), before)
     count = before + coming_back - missing

@@ -1,9 +1,12 @@
 """Support and on-call, at the real commands."""
 
-from tests.inprocess.world import HOUR, MINUTE
-from tests.simulation.moves import move
-from tests.simulation.moves.customers import some_units
+from tests.inprocess.world import DAY, HOUR, MINUTE
+from tests.simulation.moves import FEATURES, move
+from tests.simulation.moves.stock import some_units
 
+FEATURES.add("holidays")
+
+_LISTS = ("ESPERA", "PENDENCIA")
 _SIGNED = ("--by", "ana", "--why", "simulated", "--wait", "0")
 
 
@@ -13,6 +16,10 @@ def support_cancels(shop, dice):
     units = some_units(dice, purchase)
     options = [word for sku, count in units.items() for word in ("--item", f"{sku}={count}")]
     options += ["--restock"] * (dice.random() < 0.3)
+    cancel(shop, purchase, *options)
+
+
+def cancel(shop, purchase, *options):
     shop.tell(f"support cancels {purchase.name} {' '.join(options)}")
     purchase.decisions.append("cancel --restock" if "--restock" in options else "cancel")
     shop.cesta("cancel", purchase.id, *options, *_SIGNED)
@@ -24,11 +31,11 @@ def decide_a_case(shop, dice):
     _decide(shop, purchase, dice.choice(("retry", "retry", "retry", "close", "settle")))
 
 
-_LISTS = ("ESPERA", "PENDENCIA")
-
-
 def clear_the_list(shop):
     """Retry every case, close what is left, and settle what that leaves open."""
+    if "holidays" in shop.features:
+        shop.tell("nobody looks at the cases for eight days")
+        shop.sleep(8 * DAY)
     for verb, which in (("retry", "cases"), ("close", "cases"), ("settle", "left_open")):
         for case in shop.cesta("cases", "list")[which]:
             _decide(shop, shop.purchase(case["order"]), verb)
@@ -43,7 +50,10 @@ def _decide(shop, purchase, verb):
         described = shop.cesta("order", purchase.id)
         if described["status"] != "CONFIRMADO":
             options += ["--leave-open", "money"] * (described["money"]["state"] in ("held", "charged", "unknown"))
-        options += ["--leave-open", "stock"] * (described["stock"]["code"] == "reserved")
+        if "unpaid" not in described["money"]:
+            options += ["--leave-open", "stock"] * (described["stock"]["code"] == "reserved")
     shop.tell(f"on-call decides about {purchase.name}: {verb} {' '.join(options)}")
+    if verb == "settle" and shop.row(purchase.id)["status"]["S"] == "CONFIRMADO":
+        options.append("--sold")
     if shop.cesta("cases", verb, purchase.id, *options, *_SIGNED) is not None:
         purchase.decisions.append(verb)

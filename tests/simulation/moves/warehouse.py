@@ -6,7 +6,7 @@ from tests.inprocess.cancelling import lines
 from tests.inprocess.world import HOUR, MINUTE
 from tests.simulation.judge.evidence import Parcel
 from tests.simulation.moves import move, setup
-from tests.simulation.moves.customers import some_units
+from tests.simulation.moves.stock import some_units
 
 
 @setup()

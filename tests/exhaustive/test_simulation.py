@@ -1,0 +1,45 @@
+"""What takes the simulation longer to show: it finds planted bugs, repeats in another process, and deploys truly."""
+
+import os
+import subprocess
+import sys
+
+import pytest
+
+from infra import ROOT
+from tests.program.dry_run import shared_run
+from tests.simulation.bugs import BUGS, first_failure
+from tests.simulation.deployment import DEFAULTS, EVERYTHING_ON, declared, deployment
+
+_DIGEST = """
+import hashlib
+from tests.simulation.story import plan_of, play
+for seed in range(1, 7):
+    shop = play(plan_of(seed)).shop
+    print(len(shop.calls), hashlib.sha256(repr((shop.calls, shop.lines, shop.bus)).encode()).hexdigest())
+"""
+
+
+@pytest.mark.parametrize("name", BUGS)
+def test_random_seeds_find_the_planted_bug(name):
+    with BUGS[name].planted():
+        story = first_failure(range(1, 200))
+    assert story is not None
+    assert first_failure([story.plan.seed]) is None, "this seed fails without the bug too"
+
+
+def test_a_seed_gives_the_same_calls_in_a_process_with_other_hashes():
+    first, second = (
+        subprocess.check_output([sys.executable, "-c", _DIGEST], cwd=ROOT, env={**os.environ, "PYTHONHASHSEED": hashes})
+        for hashes in ("1", "2")
+    )
+    assert len(set(first.splitlines())) == 6
+    assert first == second
+
+
+def test_a_changed_setting_gives_each_function_the_variables_that_the_program_would():
+    changed = {"expressLane": False, "warehouse": False, "gatewayWaitMinutes": 30, "paymentWaitSeconds": 300}
+    assert changed.keys() == DEFAULTS.keys()
+    run = shared_run("prod", EVERYTHING_ON | {name: str(value).lower() for name, value in changed.items()})
+    really = {one["name"]: one["environment"]["variables"] for one in declared(run, "lambda/function:Function")}
+    assert {name: function.environment(changed) for name, function in deployment().functions.items()} == really

@@ -1,0 +1,118 @@
+"""Mistakes planted in the product on purpose, one at a time. Random seeds must find each.
+
+``python -m tests.simulation.bugs`` shows how soon they do. To plant another, add a line to `BUGS`.
+"""
+
+import gc
+import inspect
+import itertools
+import pkgutil
+import textwrap
+import time
+from contextlib import contextmanager
+from typing import NamedTuple
+
+import click
+
+from tests.simulation.deployment import deployment
+from tests.simulation.story import plan_of, play
+
+
+class Bug(NamedTuple):
+    """In the source of that function, ``right`` becomes ``wrong``."""
+
+    function: str
+    right: str
+    wrong: str
+
+    @contextmanager
+    def planted(self):
+        function = inspect.unwrap(pkgutil.resolve_name(self.function))
+        source, made = textwrap.dedent(inspect.getsource(function)), {}
+        assert self.right in source, f"{self.function} changed: plant this bug in its new text"
+        code = compile(f"from __future__ import annotations\n{source.replace(self.right, self.wrong)}", "bug", "exec")
+        exec(code, function.__globals__, made)  # noqa: S102 - our own source
+        original, function.__code__ = function.__code__, made[function.__name__].__code__
+        try:
+            yield
+        finally:
+            function.__code__ = original
+
+
+BUGS = {
+    "a gift needs no stock": Bug(
+        "handlers.stock.balances:Stock._taking",
+        "at_least(line.quantity)",
+        "at_least(0 if line.is_gift else line.quantity)",
+    ),
+    "a count forgets what is reserved": Bug(
+        "infra.ops.inventory.adjustments:adjust", "count - reserved - free", "count - free"
+    ),
+    "a partial refund ignores the discount": Bug(
+        "handlers.order.sale:Sale.amount_for", "* discounted //", "* goods //"
+    ),
+    "support restocks what has shipped": Bug(
+        "handlers.cancellation.rules:cancellation", "elif state is ShipmentState.RELEASED and origin", "elif origin"
+    ),
+    "the warehouse may pack a partly captured order": Bug(
+        "handlers.capture_payment:_in_full", "if charge.unpaid_cents", "if False"
+    ),
+    "a Pix that is paid as it is given up is kept": Bug(
+        "handlers.customer_wait.step:CustomerWait.outcome",
+        "if payment.state is not PaymentState.CANCELLED or declined",
+        "if (payment.state is not PaymentState.CANCELLED and not self.order.gave_up) or declined",
+    ),
+    "an order without a payment does not wait for the gateway": Bug(
+        "handlers.outage.steps:Outages._is_down", "is None:\n        return True", "is None:\n        return False"
+    ),
+    "the breaker never opens": Bug("handlers.outage.breaker:Breaker._count_failure", "(certain and", "(False and"),
+    "a dead Express run is not started again": Bug(
+        "handlers.reconciliation.round:OrderReconciler._send_again",
+        "if self.waiting >= MOST_WAITING and row.state.express_at is None",
+        "if row.state.express_at is not None",
+    ),
+    "a refund that fails later goes unnoticed": Bug(
+        "handlers.reconciliation.closed:ClosedOrderCheck._look_at_money",
+        "elif row.refunds and not keeps_money(row)",
+        "elif False",
+    ),
+    "the publisher's cursor skips an event": Bug(
+        "handlers.events.relay:Relay._send", "= event.sequence", "= event.sequence + 1"
+    ),
+    "an older saga's status is not announced": Bug(
+        "handlers.events.relay:Relay._due", "if written and written[-1] != status", "if False"
+    ),
+    "a release takes a conflict for a deleted product": Bug(
+        "handlers.stock.balances:Stock.release", "if not cancelled.in_the_way:", "gone |= set(back)\n        if False:"
+    ),
+}
+
+
+def first_failure(seeds):
+    """The first of these stories that breaks a rule unexpectedly; None if none does."""
+    return next((story for story in map(play, map(plan_of, seeds)) if story.unexpected), None)
+
+
+@click.command()
+@click.option("--seed", type=int, default=1, show_default=True, help="Where each search begins.")
+@click.option("--seconds", type=float, default=60, show_default=True, help="Of processor time, for each bug.")
+@click.argument("words", default="")
+def main(seed, seconds, words):
+    """Search for each planted bug, or for those whose names contain WORDS."""
+    gc.set_threshold(100_000)
+    deployment()
+    gc.freeze()
+    missed = 0
+    for name in (name for name in BUGS if words in name):
+        began = time.process_time()
+        seeds = itertools.takewhile(lambda _, end=began + seconds: time.process_time() < end, itertools.count(seed))
+        with BUGS[name].planted():
+            story = first_failure(seeds)
+        missed += story is None
+        found = f"seed {story.plan.seed}, {story.unexpected[0].rule}" if story else "NOT FOUND"
+        click.echo(f"{time.process_time() - began:5.1f} s  {name}: {found}")
+    raise SystemExit(missed > 0)
+
+
+if __name__ == "__main__":
+    main()

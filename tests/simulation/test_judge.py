@@ -1,0 +1,140 @@
+"""The judge is independent, and each of its rules can fail: a good sale's evidence is forged, one way for each rule."""
+
+import ast
+import re
+from copy import deepcopy
+from functools import cache
+from pathlib import Path
+
+import pytest
+
+from infra import ROOT
+from tests.simulation import judge
+from tests.simulation.judge.evidence import Request, Reversal
+from tests.simulation.judge.losses import NOT_SIMULATED
+from tests.simulation.judge.rules import LOSSES, ORDER_RULES, SHOP_RULES
+from tests.simulation.story import Plan, Planned, play
+
+
+@cache
+def _good_sale():
+    return play(Plan(1, frozenset(), (Planned(1, "order", 0),))).evidence[0]
+
+
+def _fail(order, _=None):
+    order.shown["status"] = "FALHOU_COMPENSADO"
+
+
+def _cancel(order, _=None):
+    lines = [{"sku": sku, "quantity": count} for sku, count in order.purchase.units.items()]
+    cancellation = {"lines": lines, "restock": True, "origin": "cliente", "state": "CONCLUIDO", "repaid_by_hand": 0}
+    order.described["cancellations"].append(cancellation)
+
+
+def _refund(order, _=None):
+    order.payments[0]["refunds"].append({"amount": 1, "status": "succeeded"})
+
+
+def _reverse(order, _=None):
+    order.purchase.reversals.append(Reversal(0, "dispute", 1, whole=True, announced_at=1))
+
+
+def _refuse_the_warehouse(order, evidence):
+    evidence.notes.settings[:] = [(0, {"warehouse": True})]
+    order.shown["entrega"], order.purchase.refused_at = {"estado": "LIBERADA"}, 1
+
+
+def _set(name, value, of=lambda order: order):
+    return lambda order, _: setattr(of(order), name, value)
+
+
+def _show(**fields):
+    return lambda order, _: order.shown.update(fields)
+
+
+def _pack_unpaid(order, _):
+    order.purchase.parcel = order.purchase.parcel._replace(captured=0)
+
+
+FORGERIES = {
+    "a_customer_is_charged_once": lambda order, _: order.payments.append(order.payments[0]),
+    "only_a_confirmed_order_is_captured": _fail,
+    "a_failed_order_keeps_no_money": _fail,
+    "a_confirmed_order_is_paid_or_a_case": lambda order, _: order.payments[0].update(captured=0),
+    "no_more_is_refunded_than_was_cancelled": _refund,
+    "what_was_cancelled_is_refunded": _cancel,
+    "nothing_ships_unpaid": _pack_unpaid,
+    "nothing_ships_that_was_taken_back_before_it_was_called_paid": _reverse,
+    "the_warehouse_is_not_refused_in_silence": _refuse_the_warehouse,
+    "no_unit_both_ships_and_goes_back_on_sale": _cancel,
+    "only_a_confirmed_order_keeps_stock": _fail,
+    "every_unit_is_accounted_for": lambda _, evidence: evidence.notes.supplied.update(["sku-abc"]),
+    "nothing_is_oversold": lambda _, evidence: evidence.notes.balances["sku-abc"].append((0, -1)),
+    "a_count_corrects_only_what_is_missing": lambda _, evidence: evidence.notes.counts.append(
+        {"sku": "sku-abc", "missing": 0, "units": 1, "back": 0}
+    ),
+    "an_order_ends_or_is_a_case": _set("running", True),
+    "a_confirmation_is_final": _fail,
+    "a_person_is_called_only_for_a_reason": _set("case", "died"),
+    "a_case_calls_a_person": _set("case", "died"),
+    "nothing_is_stuck": lambda _, evidence: evidence.dead_letters.append("{}"),
+    "no_secret_leaves_its_row": lambda _, evidence: setattr(evidence, "overheard", '{"cartao": "tok-ok"}'),
+    "no_function_has_a_defect": lambda _, evidence: evidence.log.append("step failed: KeyError: 'itens'"),
+    "a_good_order_is_sold": _fail,
+    "an_untroubled_order_is_sold_promptly": _set("accepted_at", 0, of=lambda order: order.purchase),
+    "get_shows_the_gateway_s_amounts": _refund,
+    "cesta_order_shows_what_get_shows": _show(etapa="cancelado"),
+    "nobody_is_told_that_kept_money_was_not_charged": _show(mensagem="Pedido cancelado. Nada foi cobrado."),
+    "a_dispute_that_was_heard_of_is_shown": _reverse,
+    "get_does_not_say_ship_what_is_held": _set("case", "payment_reversed"),
+    "its_status_is_announced": _fail,
+    "an_event_s_id_has_one_content": lambda order, _: order.events.append({**order.events[0], "source": "other"}),
+    "it_is_announced_as_paid_once_if_it_is": _show(pago=False),
+    "each_cancellation_is_announced_once": _show(cancelamentos=[{"numero": 1, "estado": "CONCLUIDO"}]),
+    "listeners_hear_of_every_refund": _show(estornadoCentavos=1),
+}
+
+
+def _findings(forge):
+    evidence = deepcopy(_good_sale())
+    forge(evidence.orders[0], evidence)
+    return list(judge.findings(evidence))
+
+
+def test_a_good_sale_breaks_no_rule():
+    assert _good_sale().orders[0].purchase.parcel is not None
+    assert _findings(lambda *_: None) == []
+
+
+@pytest.mark.parametrize("name", [check.__name__ for check in (*ORDER_RULES, *SHOP_RULES)])
+def test_the_rule_can_fail(name):
+    assert name in FORGERIES, "add a forgery that breaks this rule"
+    assert name in {finding.rule for finding in _findings(FORGERIES[name])}
+
+
+@pytest.mark.parametrize(("operation", "excused"), [("confirm", True), ("create", False)])
+def test_a_lost_sale_is_excused_only_by_the_trouble_that_the_docs_name(operation, excused):
+    def lose(order, evidence):
+        _fail(order)
+        order.requests.append(Request(order.purchase.began_at, operation, "cobranca", order.purchase.id, status=503))
+
+    assert [one.expected for one in _findings(lose) if one.rule == "a_good_order_is_sold"] == [None] * (not excused)
+
+
+def test_the_named_losses_are_those_of_the_docs():
+    page = (ROOT / "docs" / "outages.md").read_text(encoding="utf-8")
+    named = (*(documented for documented, _ in LOSSES), *NOT_SIMULATED)
+    assert [text for text in named if text not in page] == []
+    listed = re.findall(r"^- (.*)", page.partition("## What can still be lost")[2], re.MULTILINE)
+    assert listed
+    assert [line for line in listed if not line.startswith(named)] == []
+
+
+def test_the_judge_imports_nothing_of_the_product():
+    ours = {path.name for path in ROOT.iterdir()}
+    for path in Path(judge.__file__).parent.glob("*.py"):
+        nodes = list(ast.walk(ast.parse(path.read_text(encoding="utf-8"))))
+        modules = [node.module for node in nodes if isinstance(node, ast.ImportFrom)]
+        modules += [alias.name for node in nodes if isinstance(node, ast.Import) for alias in node.names]
+        from_here = [name for name in modules if name.partition(".")[0] in ours]
+        assert [name for name in from_here if not name.startswith(judge.__name__)] == [], path.name
