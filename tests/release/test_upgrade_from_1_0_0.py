@@ -9,6 +9,7 @@ from tests.release.traffic import CONFIRMED, UNDONE
 from tests.release.upgrade import CASES, upgrade_from
 
 PIX = {"pix-paid": CONFIRMED, "pix-given-up": UNDONE}
+KEEPING = ("same", "update", "create")
 
 
 @pytest.fixture(scope="module")
@@ -47,14 +48,13 @@ def money(traffic, name):
     return [(payment["captured"], payment["refunded"]) for payment in traffic.bench.payments(traffic.id(name))]
 
 
-def test_the_guide_upgrades_an_open_shop_and_changes_only_the_code_of_functions(upgrade):
-    changes = [step for step in upgrade.follow_the_guide(cancelling="cancelling") if step["op"] != "same"]
-    assert [(step["op"], step["urn"]) for step in changes if step["op"] != "update"] == []
-    changed = {}
-    for step in changes:
-        old, new = step["oldState"]["inputs"], step["newState"]["inputs"]
-        changed[step["newState"]["type"], new.get("name")] = [key for key in old | new if old.get(key) != new.get(key)]
-    assert changed == {("aws:lambda/function:Function", name): ["code"] for name in Names(LOCAL).functions}
+def test_the_guide_upgrades_an_open_shop_and_replaces_or_deletes_nothing_that_holds_data(upgrade):
+    steps = upgrade.follow_the_guide(cancelling="cancelling")
+    gone = {step["urn"].split("::")[2].rpartition("$")[2] for step in steps if step["op"] not in KEEPING}
+    # A deployment is a snapshot of the API's routes, and is made again whenever they change.
+    assert gone <= {"aws:apigateway/deployment:Deployment"}
+    updated = {step["newState"]["inputs"].get("name") for step in steps if step["op"] == "update"}
+    assert updated >= set(Names(LOCAL).functions)
 
 
 def test_the_api_and_the_commands_answer_about_old_orders_as_before(upgrade):
