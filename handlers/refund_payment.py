@@ -35,7 +35,14 @@ class UndoResult(TypedDict):
 
 
 def undo(
-    order_id: str, *, orders: Orders, ledger: PaymentLedger, gateways: Gateways, now: Clock, window_seconds: float
+    order_id: str,
+    *,
+    orders: Orders,
+    ledger: PaymentLedger,
+    gateways: Gateways,
+    now: Clock,
+    window_seconds: float,
+    is_retry: bool = False,
 ) -> UndoResult:
     """Cancel the order's payment or give the money back, or raise while its outcome is unknown."""
     if not begin_undo(order_id, orders):
@@ -55,6 +62,7 @@ def undo(
         gateway=gateways.by_name(order_id, entry.charge.gateway),
         now=now,
         window_seconds=window_seconds,
+        is_retry=is_retry,
     )
     return {"situacao": state.value}
 
@@ -70,6 +78,7 @@ def handler(event: StepEvent) -> UndoResult:
             gateways=payments.gateways(),
             now=host.now,
             window_seconds=DOUBT_WINDOW_SECONDS * time_scale(),
+            is_retry=event.attempt > 0,
         )
     if result["situacao"] == MoneyState.IN_DOUBT:
         emit(Metric.CHARGE_IN_DOUBT)

@@ -64,6 +64,7 @@ def _at_the_gateway(event: StepEvent, sale: Sale, charge: LedgerCharge, *, keep_
             now=host.now,
             window_seconds=DOUBT_WINDOW_SECONDS * time_scale(),
             keep_cents=keep_cents,
+            is_retry=event.attempt > 0,
         )
     except ErroInesperado:
         if not (sale_of(event, repositories.sales()).charge or charge).disputed_cents:

@@ -192,7 +192,7 @@ def _undone(summary: OrderSummary) -> str:
         case ChargeState.RECUSADA:
             return f"Pedido cancelado: {_REFUSED.get(charge.refusal, _REFUSED[None])}"
         case ChargeState.CANCELADA if charge.rejection is not None:
-            return _rejected(charge.rejection)
+            return _rejected(charge.rejection, summary.method)
         case ChargeState.CANCELADA:
             # A payment that no bank ever answered is voided too.
             which = "qualquer" if charge.capture_by is None else "o"
@@ -206,7 +206,12 @@ def _undone(summary: OrderSummary) -> str:
             return "Pedido cancelado. O estorno do valor está em andamento."
 
 
-def _rejected(rejection: Rejection) -> str:
+def _rejected(rejection: Rejection, method: Method | None) -> str:
+    if method is Method.PIX and rejection.code != AMOUNT_TOO_SMALL:
+        # A Pix has a maximum of its own, for each payment and each month, and the gateway may give it any code.
+        too_large = rejection.code == AMOUNT_TOO_LARGE
+        why = "o total está acima do valor máximo de um Pix" if too_large else "a loja não conseguiu gerar este Pix"
+        return f"Pedido cancelado: {why}. Nada foi cobrado; pague com cartão."
     if rejection.code not in _OUT_OF_RANGE:
         return _REJECTED
     limit = "" if rejection.limit_cents is None else f" de {_reais(rejection.limit_cents)}"

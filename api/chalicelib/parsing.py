@@ -44,7 +44,9 @@ MAX_QUANTITY: Final = 1000
 MAX_AMOUNT_CENTS: Final = 10**9
 
 _TOKEN: Final = re.compile(r"(?:tok[-_]|pm_|card_)[A-Za-z0-9_-]{1,64}")
-_TOKEN_EXPECTED: Final = "esperado o token do gateway (pm_, card_ ou tok_ e de 1 a 64 letras, números, _ ou -)"  # noqa: S105
+_TOKEN_EXPECTED: Final = (
+    "esperado o token do gateway; na Stripe, o id de um PaymentMethod (pm_), de createPaymentMethod"  # noqa: S105
+)
 _RETURN_URL: Final = re.compile(
     r"(https://[A-Za-z0-9.-]{1,253}|http://(localhost|127\.0\.0\.1))(:[0-9]{1,5})?([/?#][!-~]{0,1000})?"
 )

@@ -74,6 +74,8 @@ class Metric(StrEnum):
     ORDERS_SENT_AGAIN = "PedidosReenviados"
     CASES_OPENED = "CasosAbertos"
     ORDERS_SETTLED = "PedidosAcertados"
+    REFUNDS_WITHOUT_BALANCE = "EstornosSemSaldo"
+    """A refund that was made at the gateway has waited for days for the shop's balance."""
     RECONCILIATIONS_FAILED = "ConciliacoesFalhadas"
     ROUNDS_FAILED = "RodadasFalhadas"
     OLDEST_CASE_AGE = "IdadeDoCasoMaisAntigo"

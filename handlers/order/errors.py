@@ -136,7 +136,7 @@ class AutorizacaoVencidaError(RefusalError):
 
 
 class EstornoManualError(RefusalError):
-    """A cancellation's money is disputed, or was not paid at a gateway that we can ask."""
+    """The gateway refuses the refund, or the money is disputed, or was not paid at a gateway that we can ask."""
 
 
 class CapturaParcialError(RefusalError):

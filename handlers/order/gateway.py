@@ -142,6 +142,12 @@ class Refund:
     problem: str = ""
     recorded_at: int = field(default=0, compare=False)  # epoch seconds; only the ledger knows it
     overdue: bool = field(default=False, compare=False)  # recorded longer ago than the doubt window
+    no_balance: bool = False  # it is pending, or has failed, because the shop's balance at the gateway is too low
+
+    @property
+    def waits_for_balance(self) -> bool:
+        """Whether the gateway holds it back until the shop has the money."""
+        return self.no_balance and self.state is RefundState.PENDENTE
 
 
 @dataclass(frozen=True)

@@ -36,6 +36,7 @@ CHARGE_ATTRIBUTES: Final = (
 PAYMENT_ATTRIBUTES: Final = (row.STATUS, row.CHARGE, row.REFUNDS)
 """What `PaymentLedger.read` reads."""
 
+_LONGEST_PROBLEM: Final = 120
 
 _WANTED: Final = row.STATUS.equals(Status.RECEBIDO) & row.GAVE_UP_AT.absent
 """The card is tried only while the customer has not given up."""
@@ -239,20 +240,26 @@ class PaymentLedger:
 
         False if that number is taken, no money was taken, or the order is neither being undone nor cancelled.
         """
-        refund = self._refund(RefundState.INICIADO, amount_cents)
+        refund = self._refund(Refund(number, amount_cents, RefundState.INICIADO))
         wanted = row.CANCELLING.exists | row.STATUS.none_of(Status.RECEBIDO, Status.CONFIRMADO)
         when = (row.REFUNDS / number).absent & Charge.STATE.equals(ChargeState.APROVADA) & wanted
         return self._table.write(order_id, (row.REFUNDS / number).set(refund), self._touch(), when=when)
 
     def record_refund(self, order_id: str, refund: Refund) -> bool:
         """Record what the gateway says of a refund. False if the order has no payment."""
-        fields = self._refund(refund.state, refund.amount_cents)
+        fields = self._refund(refund)
         return self._table.write(
             order_id, (row.REFUNDS / refund.number).set(fields), self._touch(), when=row.CHARGE.exists
         )
 
-    def _refund(self, state: RefundState, amount_cents: int) -> Value:
-        return {row.Refund.STATE: state, row.Refund.AMOUNT: amount_cents, row.Refund.AT: int(self._now())}
+    def _refund(self, refund: Refund) -> Value:
+        return {
+            row.Refund.STATE: refund.state,
+            row.Refund.AMOUNT: refund.amount_cents,
+            row.Refund.AT: int(self._now()),
+            row.Refund.PROBLEM: refund.problem[:_LONGEST_PROBLEM] or None,
+            row.Refund.NO_BALANCE: refund.no_balance or None,
+        }
 
     def _touch(self) -> Change:
         return row.UPDATED_AT.set(iso(self._now()))
@@ -323,7 +330,9 @@ def refunds_from(item: Item) -> tuple[Refund, ...]:
             number,
             integer(refund, row.Refund.AMOUNT),
             member(refund, row.Refund.STATE, RefundState),
+            optional_text(refund, row.Refund.PROBLEM) or "",
             recorded_at=optional_integer(refund, row.Refund.AT) or 0,
+            no_balance=has(refund, row.Refund.NO_BALANCE),
         )
         for number, refund in refunds
     )

@@ -126,6 +126,8 @@ class Refund:
     STATE: Final = Attribute("estado")
     AMOUNT: Final = Attribute("valorCentavos")
     AT: Final = Attribute("em")  # epoch second at which it was recorded
+    PROBLEM: Final = Attribute("problema")  # why it failed, in the gateway's codes
+    NO_BALANCE: Final = Attribute("semSaldo")  # it is pending, or has failed, for lack of the shop's balance
 
 
 class Looks:

@@ -8,12 +8,13 @@ from __future__ import annotations
 import math
 from dataclasses import replace
 from enum import StrEnum
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from handlers.order.errors import (
     CobrancaIndefinidaError,
     ConflitoTransitorioError,
     ErroInesperado,
+    EstornoManualError,
 )
 from handlers.order.gateway import PaymentState, Refund, RefundState, Refusal
 from handlers.order.ledger import ChargeState
@@ -23,6 +24,9 @@ if TYPE_CHECKING:
     from handlers.common.clock import Clock
     from handlers.order.gateway import PaymentGateway
     from handlers.order.ledger import LedgerCharge, OrderPayment, PaymentLedger
+
+_REFUSAL_WINDOWS: Final = 4
+"""For so many doubt windows, an hour, a retry takes the gateway's no as final. That outlasts a step's retries."""
 
 
 class MoneyState(StrEnum):
@@ -46,11 +50,13 @@ def undo_payment(
     now: Clock,
     window_seconds: float,
     keep_cents: int = 0,
+    is_retry: bool = False,
 ) -> MoneyState:
     """End the payment in the ledger, or raise while its outcome is unknown.
 
     ``window_seconds``: how long after the last attempt a charge may still turn up at a gateway without a fence.
     ``keep_cents``: the price of what a cancellation leaves of the order.
+    ``is_retry``: the saga repeats the step by itself. A step that a person has resumed begins with a first attempt.
     """
     charge = entry.charge
     if charge is None or charge.state in (ChargeState.RECUSADA, ChargeState.CANCELADA):
@@ -81,7 +87,8 @@ def undo_payment(
                 raise _changed(order_id)
             taken = replace(charge, taken_cents=payment.taken_cents - keep_cents, disputed_cents=payment.disputed_cents)
             known = tuple(replace(r, overdue=asked_at > r.recorded_at + window_seconds) for r in entry.refunds)
-            state = _give_back(order_id, taken, known, ledger, gateway)
+            refused = _refused_since(known, asked_at - _REFUSAL_WINDOWS * window_seconds) if is_retry else None
+            state = _give_back(order_id, taken, known, ledger, gateway, refused=refused)
             if state is MoneyState.IN_DOUBT:
                 since = max((refund.recorded_at for refund in known), default=asked_at)
                 raise CobrancaIndefinidaError(order_id, in_doubt_until=math.ceil(since + window_seconds), what="refund")
@@ -100,6 +107,8 @@ def _give_back(
     known: tuple[Refund, ...],
     ledger: PaymentLedger,
     gateway: PaymentGateway,
+    *,
+    refused: Refund | None,
 ) -> MoneyState:
     """Refund what is still kept. The gateway's own list comes first: somebody may have refunded at its panel."""
     ref = charge.ref(order_id)
@@ -109,6 +118,8 @@ def _give_back(
             order_id, "the customer's bank disputes the charge; a refund as well would pay twice: answer the dispute"
         )
     owed = charge.kept_cents(shown)
+    if refused is not None and refused.amount_cents == owed:
+        raise EstornoManualError(order_id, _refusal(refused))
     if owed > 0 and charge.taken_cents < charge.amount_cents:
         # The gateway would pay two partial refunds, so one in doubt keeps its number, and another amount waits for it.
         unknown = (r for r in known if r.state is RefundState.INICIADO and all(r.number != one.number for one in shown))
@@ -121,23 +132,34 @@ def _give_back(
             return MoneyState.IN_DOUBT
         ledger.record_refund(order_id, refund)
         if refund.state is RefundState.FALHOU:
-            raise ErroInesperado(
-                order_id,
-                f"the gateway did not refund {owed} centavos: {refund.problem}; "
-                "mend the cause on its panel, or refund there, then retry the case",
-            )
+            # Not final yet: the next attempt may find that somebody has just refunded at the gateway.
+            raise ErroInesperado(order_id, _refusal(refund))
         shown = (*shown, refund)
     under_way = any(refund.state is RefundState.PENDENTE for refund in shown)
     return MoneyState.REFUND_UNDER_WAY if under_way else MoneyState.REFUNDED
+
+
+def _refused_since(known: tuple[Refund, ...], since: float) -> Refund | None:
+    """Our last refund, if it has failed since then."""
+    last = max((one for one in known if one.number.isdecimal()), key=lambda one: int(one.number), default=None)
+    return last if last and last.state is RefundState.FALHOU and last.recorded_at >= since else None
+
+
+def _refusal(refund: Refund) -> str:
+    advice = "the shop's balance is too low: add funds" if refund.no_balance else "mend the cause, or refund,"
+    return (
+        f"the gateway did not refund {refund.amount_cents} centavos: {refund.problem}; "
+        f"{advice} on its panel, then retry the case"
+    )
 
 
 def record_refunds(
     order_id: str, shown: tuple[Refund, ...], known: tuple[Refund, ...], ledger: PaymentLedger
 ) -> tuple[Refund, ...]:
     """Write to the ledger what is news in the gateway's list; returns the list."""
-    states = {refund.number: refund.state for refund in known}
+    states = {refund.number: (refund.state, refund.no_balance) for refund in known}
     for refund in shown:
-        if states.get(refund.number) is not refund.state:
+        if states.get(refund.number) != (refund.state, refund.no_balance):
             ledger.record_refund(order_id, refund)
     return shown
 

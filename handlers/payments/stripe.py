@@ -211,7 +211,8 @@ class Stripe:
         if answer.status == 200:
             return refund_from(ref.order_id, answer.body)
         if answer.did_nothing:
-            return Refund(number, amount_cents, RefundState.FALHOU, answer.problem)
+            no_balance = answer.code in ("balance_insufficient", "insufficient_funds")
+            return Refund(number, amount_cents, RefundState.FALHOU, answer.problem, no_balance=no_balance)
         if answer.repeated:
             return Refund(number, amount_cents, RefundState.INICIADO, answer.problem)
         raise GatewayIndisponivelError(ref.order_id, operation=REFUND, detail=answer.problem, http_status=answer.status)

@@ -172,7 +172,8 @@ def refund_from(order_id: str, body: Mapping[str, Any]) -> Refund:
     # One that was made on the panel has no number of ours.
     number = child(body, "metadata").get("numero") or text(order_id, body, "id")
     problem = _matching(_CODE, body.get("failure_reason"))
-    return Refund(number, integer(order_id, body, "amount"), _REFUND_STATES[status], problem)
+    no_balance = (body.get("pending_reason") if status == "pending" else problem) == "insufficient_funds"
+    return Refund(number, integer(order_id, body, "amount"), _REFUND_STATES[status], problem, no_balance=no_balance)
 
 
 def _failure_of(charge: Mapping[str, Any]) -> Mapping[str, Any]:

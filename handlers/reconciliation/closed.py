@@ -29,6 +29,8 @@ if TYPE_CHECKING:
 _SETTLING_SECONDS: Final = 60
 REFUND_LOOKS: Final = (1, 7, 30)
 """Days after an order was closed on which its refunds are looked at again."""
+BALANCE_DAYS: Final = 3
+"""A refund that has waited so long for the shop's balance calls a person. A Pix sale settles in two business days."""
 _STOCK: Final = ("estoque",)
 _MONEY: Final = ("dinheiro", "cobran", "estorno")
 """The words by which a person names what stays open. ``cobran`` fits "cobranca" and "cobrança"."""
@@ -85,7 +87,9 @@ class ClosedOrderCheck:
             looks = [charge.last_attempt + self._timing.first_look_up, charge.last_attempt + self._timing.last_look_up]
             patience = looks[-1] + self._timing.first_look_up
         elif row.refunds and not keeps_money(row):  # what is kept was left open on purpose, and is on its list
-            looks = [from_iso(row.updated_at) + days * self._timing.day for days in REFUND_LOOKS]
+            waits = any(refund.waits_for_balance for refund in row.refunds)
+            days = sorted((*REFUND_LOOKS, BALANCE_DAYS)) if waits else REFUND_LOOKS
+            looks = [from_iso(row.updated_at) + one * self._timing.day for one in days]
             patience = max((look for look in looks if look <= now), default=now) + self._timing.day
         else:
             return None
@@ -97,7 +101,7 @@ class ClosedOrderCheck:
         try:
             gateway = self._gateways.by_name(row.order_id, charge.gateway)
             if charge.state is ChargeState.APROVADA:
-                return self._look_at_refunds(row, charge, gateway, following)
+                return self._look_at_refunds(row, charge, gateway, following, now)
             return self._resolve_doubt(row, charge, gateway, following, now)
         except (GatewayIndisponivelError, ErroInesperado):
             if now < patience:
@@ -106,11 +110,14 @@ class ClosedOrderCheck:
             return CaseReason.MONEY_IN_CLOSED_ORDER
 
     def _look_at_refunds(
-        self, row: ReconcilerRow, charge: LedgerCharge, gateway: PaymentGateway, following: float | None
+        self, row: ReconcilerRow, charge: LedgerCharge, gateway: PaymentGateway, following: float | None, now: float
     ) -> CaseReason | float | None:
         """A refund may fail days after the gateway called it done, or stay on its way for ever."""
         shown = record_refunds(row.order_id, gateway.refunds(charge.ref(row.order_id)), row.refunds, self._ledger)
         stuck = following is None and any(refund.state is RefundState.PENDENTE for refund in shown)
+        if any(refund.waits_for_balance for refund in shown):
+            until = from_iso(row.updated_at) + BALANCE_DAYS * self._timing.day
+            stuck, following = now >= until, until
         return CaseReason.MONEY_IN_CLOSED_ORDER if stuck or charge.kept_cents(shown) > 0 else following
 
     def _resolve_doubt(

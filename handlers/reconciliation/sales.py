@@ -12,7 +12,7 @@ from handlers.order.errors import ErroInesperado, GatewayIndisponivelError
 from handlers.order.gateway import RefundState
 from handlers.order.state import OrderState
 from handlers.order.waiting import Wait
-from handlers.reconciliation.closed import REFUND_LOOKS
+from handlers.reconciliation.closed import BALANCE_DAYS, REFUND_LOOKS
 from handlers.reconciliation.decisions import message_due
 from handlers.reconciliation.outcomes import Cases, OrderOutcome, RoundResult
 from handlers.reconciliation.rows import CaseReason, ReconcilerRow
@@ -87,12 +87,13 @@ class SaleCheck:
         """A refund may fail days after the gateway called it done, or stay on its way for ever."""
         now, since = self.now(), max((refund.recorded_at for refund in sale.refunds), default=None)
         looks = [] if since is None else [since + days * self.timing.day for days in REFUND_LOOKS]
-        following = next((look for look in looks if look > now), None)
-        if looks and now >= looks[0]:
+        waited = [one.recorded_at + BALANCE_DAYS * self.timing.day for one in sale.refunds if one.waits_for_balance]
+        following = min((look for look in looks + waited if look > now), default=None)
+        due = max((look for look in looks + waited if look <= now), default=None)
+        if due is not None:
             try:
                 self.closed_check.refresh(row)
             except (GatewayIndisponivelError, ErroInesperado):
-                due = max(look for look in looks if look <= now)
                 if now < due + self.timing.day:
                     self.rows.reschedule(row, now + self.timing.first_look_up / 4)
                     raise
@@ -102,8 +103,13 @@ class SaleCheck:
             if self.sales.read(row.order_id) != sale:
                 return OrderOutcome.HEALTHY  # it stays due, and the next round judges the news
             stuck = following is None and any(refund.state is RefundState.PENDENTE for refund in sale.refunds)
-            if stuck and execution is not None and from_iso(row.updated_at) < looks[-1]:
+            no_balance = any(until <= now for until in waited)
+            if (stuck or no_balance) and execution is not None and from_iso(row.updated_at) < due:
                 return self._open_case(row, sale, execution, CaseReason.REFUND_FAILED)
+            if no_balance and execution is None:
+                # It was made at the gateway, so there is no cancellation whose case it could be. An alarm tells.
+                self.rows.reschedule(row, following)
+                return OrderOutcome.REFUND_WAITS
         self.rows.reschedule(row, following)
         return OrderOutcome.SETTLED if following is None else OrderOutcome.HEALTHY
 

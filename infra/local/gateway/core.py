@@ -44,6 +44,8 @@ REQUESTS_PER_SECOND: Final = 25
 MINIMUM: Final = 50
 """Stripe's smallest charge in BRL, in centavos."""
 MAXIMUM: Final = 99_999_999
+PIX_MAXIMUM: Final = 1_500_000
+"""Stripe's is US$ 3,000, at the day's rate. It documents no error code for it."""
 
 _STEPS: Final = {"confirm": Step.CONFIRM, "capture": Step.CAPTURE, "cancel": Step.UNDO, "refunds": Step.UNDO}
 
@@ -79,6 +81,7 @@ class Gateway:
         self.url = "https://gateway.example"  # where customers find its pages
         self.rejected_parameter: str | None = None
         self.banks_refuse: Refusal | None = None  # every authorisation, whatever its card
+        self.no_balance_until = 0.0  # until then a card's refund stays pending, and that of a Pix is refused
 
     def request(
         self, method: str, path: str, text: str = "", key: str | None = None, version: str | None = None
@@ -212,6 +215,8 @@ class Gateway:
             raise RefusedError(400, f"It must include the type {kind}.", param="payment_method_types[]")
         if kind == "pix" and given.get("capture_method") == "manual":
             raise RefusedError(400, "Pix does not support manual capture.", param="capture_method")
+        if kind == "pix" and amount > PIX_MAXIMUM:
+            raise RefusedError(400, "Amount is above the maximum of a Pix.", code="amount_too_large", param="amount")
         if amount > MAXIMUM:
             raise RefusedError(400, "Amount must be at most R$999,999.99", code="amount_too_large", param="amount")
         if amount < MINIMUM:
@@ -291,6 +296,9 @@ class Gateway:
             message = f"Refund amount ({amount}) is greater than unrefunded amount on charge ({left})."
             raise RefusedError(400, message, code="amount_too_large", param="amount")
         behaviour, now = behaviour_of(payment.card), self._now()
+        no_balance = now < self.no_balance_until
+        if no_balance and behaviour.pix:
+            raise RefusedError(400, "Your available balance does not cover this refund.", code="balance_insufficient")
         refund = Refund(
             refund_id=f"re_{self._random_id()}",
             created=now,
@@ -302,7 +310,11 @@ class Gateway:
         )
         if behaviour.refund_becomes is not None:
             seconds, status = behaviour.refund_becomes
-            refund = replace(refund, becomes=(now + seconds * self._scale, replace(refund, status=status)))
+            later = max(now, self.no_balance_until) + seconds * self._scale
+            refund = replace(refund, pending_reason="processing", becomes=(later, replace(refund, status=status)))
+        if no_balance:
+            waiting = replace(refund, status="pending", pending_reason="insufficient_funds")
+            refund = replace(waiting, becomes=(self.no_balance_until, refund))
         self._refunds[refund.refund_id] = refund
         return Answer(200, refund_json(refund, payment))
 

@@ -34,6 +34,7 @@ class Refund:
     reason: str | None
     status: str
     becomes: tuple[float, Refund] | None = None
+    pending_reason: str = "insufficient_funds"
 
 
 @dataclass(frozen=True)
@@ -174,7 +175,7 @@ def _charge_json(payment: Payment, refunds: Sequence[Refund]) -> dict[str, objec
 
 def refund_json(refund: Refund, payment: Payment) -> dict[str, object]:
     """A refund as Stripe shows it."""
-    why = {"pending": {"pending_reason": "insufficient_funds"}, "failed": {"failure_reason": "declined"}}
+    why = {"pending": {"pending_reason": refund.pending_reason}, "failed": {"failure_reason": "declined"}}
     return {
         "id": refund.refund_id,
         "object": "refund",

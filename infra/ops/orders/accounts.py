@@ -101,7 +101,8 @@ def _money(order: Order, lines: Sequence[Line]) -> Iterator[Entry]:
     for refund in refunds_from(item):
         back = -refund.amount_cents if refund.state is RefundState.CONCLUIDO else None
         times = tries if refund.state is RefundState.INICIADO else 0
-        yield Entry(_REFUNDS[refund.state], back, moment(refund.recorded_at), times=times)
+        code = _REFUNDS[refund.state] + ("_no_balance" if refund.no_balance else "")
+        yield Entry(code, back, moment(refund.recorded_at), times=times)
     if disputed := optional_integer(item, row.Charge.DISPUTED):
         yield Entry("disputed", -disputed)
     if tries and money.code in {"held", "not_refunded"}:

@@ -58,6 +58,8 @@ PHRASES: Final = {
         "refunding": "Refund on its way",
         "refunded": "Refunded to the same card",
         "refund_failed": "Refund failed",
+        "refunding_no_balance": "Refund waits for the shop's balance at the gateway",
+        "refund_failed_no_balance": "Refund failed: the shop's balance at the gateway is too low",
         "disputed": "Taken back by the card's bank",
         "ordered": "Ordered: {sku}",
         "reserved": "Reserved: {sku}",

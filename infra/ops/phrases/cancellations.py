@@ -28,7 +28,7 @@ PHRASES: Final = {
         "ConcluirCancelamento": "Cancellation concluded",
     },
     "error": {
-        "EstornoManualError": "the gateway cannot refund this: it is disputed, or was paid in another way",
+        "EstornoManualError": "the gateway does not refund this: it refused, or it is disputed or was paid otherwise",
     },
     "verdict": {
         "cancelling": "Being cancelled",
@@ -96,7 +96,7 @@ PHRASES: Final = {
     },
     "because": {
         "cancel_stock": "The units may not be back. A retry never returns them twice. The refund comes after that.",
-        "cancel_refund": "The refund failed, is disputed, or must be paid by hand. Each order says why.",
+        "cancel_refund": "The refund failed, awaits our balance, is disputed, or is due by hand. Each order says why.",
         "cancel_unfinished": "The execution was stopped, or it failed.",
         "payment_reversed": "The warehouse may not pack. Cancel each order, or close its case to ship it anyway.",
     },

@@ -34,7 +34,7 @@ PHRASES: Final = {
         "gateway_silent": "The gateway did not answer when the money was to go back.",
         "refund_failed": "The gateway refused, or the step failed. Each order says why.",
         "bank_undecided": "The bank has said neither yes nor no, so the charge cannot be undone yet.",
-        "late_money": "The order was already undone when a charge arrived or a refund failed.",
+        "late_money": "The order was already undone when a charge arrived, or a refund failed or got stuck.",
         "old_gateway": "The saga cannot reach it. Look each payment up there, refund what is owed, close and settle.",
         "not_released": "No customer is out of pocket. Releasing the stock or recording the end failed.",
         "died": "The execution was stopped, or it failed.",

@@ -2,10 +2,11 @@
 
 import pytest
 
+from handlers.deciding.decisions import Choice
 from infra.local.gateway.answers import Answer
-from infra.local.gateway.tokens import TOKENS, Behaviour
-from tests.inprocess.world import DAY, HOUR
-from tests.kit.shop import GatewayDown, Waiting
+from infra.local.gateway.core import PIX_MAXIMUM
+from tests.inprocess.world import DAY, HOUR, Order
+from tests.kit.shop import TOTAL, UNDONE, GatewayDown, Waiting
 
 pytestmark = pytest.mark.usefixtures("offered")
 
@@ -15,41 +16,125 @@ def refuse(shop, path, **error):
     return GatewayDown(shop, lambda request: (request.method, request.path) == ("POST", path), answer)
 
 
-@pytest.mark.xfail(strict=True, raises=AssertionError, reason="a pending refund calls nobody for weeks")
-def test_a_refund_that_waits_for_the_shops_own_balance_calls_a_person_within_a_week(shop, monkeypatch):
-    # The simulator sends ``pending_reason: insufficient_funds`` with each pending refund.
-    monkeypatch.setitem(TOKENS, "tok-sem-saldo", Behaviour(refund_status="pending"))
-    shop.sell("tok-sem-saldo")
-    shop.cancel()
-    shop.wait()
-    shop.hear()
-    for _ in range(7):
-        shop.rounds(after=DAY - 600)
-    assert shop.case
+def refunds_asked(shop):
+    return len(shop.order_row["estornos"]["M"])
 
 
-@pytest.mark.xfail(strict=True, raises=AssertionError, reason="a refused refund is sent again and again")
-def test_a_pix_refund_that_is_refused_for_the_balance_is_not_asked_for_again_at_once(shop):
-    refusals = refuse(shop, "/v1/refunds", code="balance_insufficient")
-    shop.place(Waiting())
+def days_until_a_case(shop, most=7):
+    for day in range(1, most + 1):
+        shop.rounds(after=DAY - 600 + HOUR)
+        if shop.case:
+            return day
+    return None
+
+
+def sell_by_pix(shop, **faults):
+    shop.place(Waiting(faults=faults))
     shop.customer("pay")
-    shop.sold()
+    shop.hint()
+    shop.wait()
+
+
+@pytest.fixture
+def empty(shop):
+    shop.gateway.no_balance_until = shop.now + 20 * DAY
+    return shop
+
+
+def test_a_refund_that_waits_for_the_balance_says_so_and_calls_a_person_until_it_is_paid(empty):
+    empty.sell()
+    empty.cancel()
+    empty.wait()
+    assert "waits for the shop's balance" in empty.text()
+    assert days_until_a_case(empty) == 3
+    assert "waits for the shop's balance" in empty.text()
+    empty.decide(Choice.RETRY)
+    assert not empty.case
+    assert days_until_a_case(empty) == 4, "a retry without funds does not end it"
+    empty.wait(14 * DAY)
+    empty.decide(Choice.RETRY)
+    assert (empty.case, empty.payment["refunded"], refunds_asked(empty)) == (None, TOTAL, 1)
+    assert "shop's balance" not in empty.text()
+
+
+def test_the_refund_of_a_failed_order_that_waits_for_the_balance_calls_a_person(empty):
+    empty.place(Order(card_token="tok-debito", faults={"ConfirmarPedido": "antes"}))
+    assert empty.wait() == UNDONE
+    assert days_until_a_case(empty) == 3
+    assert "waits for the shop's balance" in empty.text()
+
+
+def test_a_refund_that_gets_its_balance_in_time_calls_nobody(shop):
+    shop.gateway.no_balance_until = shop.now + 2 * DAY
+    shop.sell()
     shop.cancel()
-    shop.wait(3 * DAY)
-    assert shop.case
-    assert sum(at < refusals.failed_at[0] + HOUR for at in refusals.failed_at) == 1
+    assert (days_until_a_case(shop), shop.payment["refunded"]) == (None, TOTAL)
 
 
-@pytest.mark.xfail(strict=True, raises=AssertionError, reason="the simulator takes a Pix of any amount")
-def test_the_simulator_refuses_a_pix_far_above_its_maximum(shop):
-    form = "amount=10000000&currency=brl&payment_method=tok-pix&payment_method_types[]=pix"
-    assert shop.gateway.request("POST", "/v1/payment_intents", form).status == 400
+def test_a_dashboard_refund_that_waits_for_the_balance_is_counted_for_its_alarm(empty):
+    empty.sell()
+    empty.refund_in_dashboard(500)
+    empty.hear()
+    empty.rounds(after=2 * DAY)
+    empty.wait(DAY)
+    assert empty.reconcile() == {"EstornosSemSaldo": 1}
 
 
-@pytest.mark.xfail(strict=True, raises=AssertionError, reason="the customer is not told what else to try")
-def test_a_pix_above_its_maximum_is_told_to_use_a_card(shop):
-    # The code is assumed: Stripe documents the limit, not its error.
-    refuse(shop, "/v1/payment_intents", code="amount_too_large", param="amount")
+def test_a_refund_that_an_older_release_recorded_gets_its_reason_at_the_next_look(empty):
+    empty.sell()
+    empty.cancel()
+    empty.wait()
+    del empty.order_row["estornos"]["M"]["1"]["M"]["semSaldo"]
+    assert days_until_a_case(empty) == 4
+
+
+def test_a_pix_refund_that_is_refused_for_the_balance_is_asked_for_once_and_again_when_a_person_says_so(empty):
+    sell_by_pix(empty)
+    empty.cancel()
+    empty.wait(120)
+    assert (empty.case, refunds_asked(empty)) == (("cancel_refund", TOTAL), 1)
+    assert "the shop's balance at the gateway is too low" in empty.text()
+    empty.decide(Choice.RETRY)
+    assert (empty.case, refunds_asked(empty)) == (("cancel_refund", TOTAL), 2)
+    empty.gateway.no_balance_until = 0
+    empty.decide(Choice.RETRY)
+    assert (empty.case, empty.payment["refunded"]) == (None, TOTAL)
+
+
+@pytest.mark.parametrize("code", ["balance_insufficient", "charge_not_refundable"])
+def test_the_refused_refund_of_a_failed_order_is_asked_for_once(shop, code):
+    refusals = refuse(shop, "/v1/refunds", code=code)
+    sell_by_pix(shop, ConfirmarPedido="antes")
+    assert (shop.case, len(refusals.failed_at)) == (("refund_failed", TOTAL), 1)
+    assert code in shop.order_row["estornos"]["M"]["1"]["M"]["problema"]["S"]
+    refusals.end()
+    shop.decide(Choice.RETRY)
+    assert (shop.case, shop.payment["refunded"]) == (None, TOTAL)
+
+
+def test_a_refund_that_is_refused_because_somebody_has_just_refunded_is_no_case(shop):
+    def somebody_is_quicker(request):
+        if (request.method, request.path) == ("POST", "/v1/refunds") and not shop.payment["refunds"]:
+            shop.gateway.in_the_dashboard("/v1/refunds", f"payment_intent={shop.payment['id']}&amount=500")
+
+    shop.sell()
+    GatewayDown(shop, somebody_is_quicker)
+    shop.cancel()
+    shop.wait()
+    assert (shop.case, shop.payment["refunded"]) == (None, TOTAL)
+
+
+@pytest.mark.parametrize(("token", "status"), [("tok-pix", 400), ("tok-ok", 200)])
+def test_the_simulator_has_a_maximum_for_a_pix_that_a_card_does_not_have(shop, token, status):
+    form = f"amount={PIX_MAXIMUM + 1}&currency=brl&payment_method={token}"
+    assert shop.gateway.request("POST", "/v1/payment_intents", form).status == status
+
+
+@pytest.mark.parametrize(("code", "why"), [("amount_too_large", "valor máximo de um Pix"), ("other", "gerar este Pix")])
+def test_a_pix_above_its_maximum_is_told_to_use_a_card(shop, code, why):
+    # Stripe documents the limit, not its error.
+    refuse(shop, "/v1/payment_intents", code=code, param="amount")
     shop.place(Waiting())
     shop.wait()
-    assert "cartão" in shop.get()["mensagem"]
+    assert why in shop.get()["mensagem"]
+    assert shop.get()["mensagem"].endswith("pague com cartão.")

@@ -178,7 +178,11 @@ def test_a_good_refund_is_looked_at_after_a_day_a_week_and_a_month_and_then_no_m
 def test_a_refund_that_is_still_on_its_way_after_a_month_calls_a_person(
     scene: Scene, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setitem(cast("Any", TOKENS), "tok-preso", Behaviour(holds=False, refund_status="pending"))
+    monkeypatch.setitem(
+        cast("Any", TOKENS),
+        "tok-preso",
+        Behaviour(holds=False, refund_status="pending", refund_becomes=(90 * DAY, "failed")),
+    )
     scene.paid_order(Status.COMPENSANDO, card="tok-preso")
     scene.step("EstornarPagamento")
     row = scene.order_row
