@@ -30,7 +30,7 @@ from handlers.reconciliation.audit import (
 )
 from handlers.reconciliation.closed import ClosedOrderCheck
 from handlers.reconciliation.daily_audit import DailyAudit
-from handlers.reconciliation.decisions import GATEWAY_SOURCE, SCHEDULE_SOURCE, ReconcilerTiming
+from handlers.reconciliation.decisions import GATEWAY_SOURCE, SCHEDULE_SOURCE, THIN_SOURCE, ReconcilerTiming
 from handlers.reconciliation.outcomes import Cases, OrderOutcome
 from handlers.reconciliation.round import OrderReconciler
 from handlers.reconciliation.sales import SaleCheck
@@ -67,6 +67,9 @@ def handler(event: object, context: LambdaContext) -> Answer:
         return _run_round(context)
     if envelope.get("source") == AUDIT_SOURCE:
         return _run_audit(envelope, context)
+    if envelope.get("source") == THIN_SOURCE:
+        emit(Metric.THIN_EVENTS)
+        return {str(Metric.THIN_EVENTS): 1}
     order_id = UNKNOWN_ORDER
     try:
         if envelope.get("source") == GATEWAY_SOURCE:

@@ -229,6 +229,11 @@ class Names:
         return f"{self.prefix}-avisos-do-gateway"
 
     @property
+    def thin_events_rule(self) -> str:
+        """The rule that notices Stripe's thin events."""
+        return f"{self.prefix}-avisos-ilegiveis"
+
+    @property
     def pix_events_rule(self) -> str:
         """Tells the decider of a Pix that was paid or failed."""
         return f"{self.prefix}-avisos-de-pix"

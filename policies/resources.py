@@ -63,6 +63,7 @@ def on_resources(stack: Stack) -> dict[str, PolicyDocument]:
                 reconciler,
                 *map(stack.rule, _CALLING_RECONCILER),
                 stack.stripe("rule"),
+                stack.stripe("rule", "avisos-ilegiveis"),
             )
         ),
     }

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import json
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, cast
 
 from sagaproof.asl import ALREADY_STARTED, START_EXECUTION, Definition, State, reachable
 from sagaproof.checks import Facts, check
@@ -161,6 +161,7 @@ class _Compiler:
         states: dict[str, State] = {}
         for index, step in enumerate(self.saga.steps):
             once = {name: value for name, value in self._step(step, self._after(index)).items() if name != "Retry"}
+            once["Parameters"] = _at_first_attempt(once["Parameters"])
             states[step.name] = {**once, "Catch": [_catch(["States.ALL"], hand_over.start, None)]}
         states[hand_over.start] = {
             "Type": "Task",
@@ -453,6 +454,17 @@ def _catch(errors: list[str], target: str, key: str | None) -> State:
 
 def _never(errors: list[str]) -> State:
     return {"ErrorEquals": errors, "MaxAttempts": 0}
+
+
+def _at_first_attempt(template: State) -> State:
+    """AWS does not promise ``RetryCount`` to a Task without ``Retry``, and a missing path fails past every catcher."""
+    fixed: State = {}
+    for name, value in template.items():
+        if name.endswith(".$") and value == "$$.State.RetryCount":
+            fixed[name.removesuffix(".$")] = 0
+        else:
+            fixed[name] = _at_first_attempt(cast("State", value)) if isinstance(value, dict) else value
+    return fixed
 
 
 def _retrier(

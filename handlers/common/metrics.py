@@ -62,6 +62,8 @@ class Metric(StrEnum):
     """An attempt could not find out whether money was taken. The gateway will be asked again."""
     CHARGE_IN_DOUBT = "CobrancaEmDuvida"
     """We stopped asking and still do not know. The reconciler looks twice more."""
+    PAYMENTS_REJECTED = "PagamentosRejeitados"
+    """The gateway rejected our request for a payment, and not for its amount."""
     STOCK_HELD_SECONDS = "EstoqueRetido"
     """How long a failed order kept its units, from its acceptance to their release."""
 
@@ -77,6 +79,8 @@ class Metric(StrEnum):
     REFUNDS_WITHOUT_BALANCE = "EstornosSemSaldo"
     """A refund that was made at the gateway has waited for days for the shop's balance."""
     RECONCILIATIONS_FAILED = "ConciliacoesFalhadas"
+    THIN_EVENTS = "AvisosIlegiveis"
+    """Stripe sent a thin event, which does not name its payment."""
     ROUNDS_FAILED = "RodadasFalhadas"
     OLDEST_CASE_AGE = "IdadeDoCasoMaisAntigo"
     """How long the oldest case has waited for a person. Each round of the reconciler emits it; 0 if none waits."""

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, cast
 
 from handlers.common import environment
 from handlers.common.settings import required
-from handlers.key_check.report import SOURCE, ChecksKeys
+from handlers.key_check.report import SOURCE, ChecksAccount, ChecksKeys
 from handlers.key_check.stripe import StripeKeys
 from handlers.order.errors import ErroInesperado
 from handlers.payments.stripe import Stripe
@@ -47,7 +47,14 @@ def _report(name: str, connect: Callable[[str], PaymentGateway]) -> Result:
         raise ErroInesperado(UNKNOWN_ORDER, "that gateway is not in cesta:gateways")
     # A new adapter has cached no key, so a key that was just corrected counts at once.
     gateway = connect(name)
-    checker = StripeKeys(gateway) if type(gateway) is Stripe else gateway
+    return _findings(StripeKeys(gateway) if type(gateway) is Stripe else gateway)
+
+
+def _findings(checker: object) -> Result:
     if not isinstance(checker, ChecksKeys):
         return {"keys": [], "test_cards": []}
-    return {"keys": [asdict(key) for key in checker.check_keys()], "test_cards": checker.test_cards()}
+    report = {"keys": [asdict(key) for key in checker.check_keys()], "test_cards": checker.test_cards()}
+    if not isinstance(checker, ChecksAccount):
+        return report
+    account = checker.check_account()
+    return {**report, "account": account and asdict(account)}

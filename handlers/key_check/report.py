@@ -41,6 +41,24 @@ class KeyReport:
     problem: str = ""
 
 
+@dataclass(frozen=True)
+class AccountReport:
+    """What the gateway lets the shop's account do."""
+
+    country: str
+    takes_payments: bool  # with live keys
+    pix: str  # "active", another state, or "" if the gateway names none
+
+
+@runtime_checkable
+class ChecksAccount(Protocol):
+    """What an adapter may offer besides `ChecksKeys`."""
+
+    def check_account(self) -> AccountReport | None:
+        """Called after the keys were checked. None if no key may read the account, or the gateway does not answer."""
+        ...
+
+
 @runtime_checkable
 class ChecksKeys(Protocol):
     """What an adapter may offer besides `PaymentGateway`. Without it, `cesta doctor` sends no test orders."""

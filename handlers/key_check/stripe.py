@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass
+from contextlib import suppress
+from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final
 
 import urllib3
@@ -11,11 +12,11 @@ from botocore.exceptions import ClientError
 from urllib3.exceptions import HTTPError
 
 from handlers.common.aws import denial, error_code
-from handlers.key_check.report import KeyMode, KeyReport, KeyState
+from handlers.key_check.report import AccountReport, KeyMode, KeyReport, KeyState
 from handlers.order.gateway import ANSWER_SECONDS, CONNECT_SECONDS
 from handlers.payments.credentials import CHARGE, LOOK_UP, REFUND, InvalidCredentialError
 from handlers.payments.stripe import VERSION, Stripe
-from handlers.payments.stripe_answers import Answer, json_body
+from handlers.payments.stripe_answers import Answer, child, json_body
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -33,10 +34,11 @@ _REQUESTS: Final = {
 
 @dataclass
 class StripeKeys:
-    """A `ChecksKeys`."""
+    """A `ChecksKeys` and a `ChecksAccount`."""
 
     stripe: Stripe
     _payment: tuple[str, str] | None = None  # the first that a key listed: its id, and that key's operation
+    _accepted: list[str] = field(default_factory=list[str], repr=False)
 
     def test_cards(self) -> tuple[str, str]:
         """Stripe's own. They do not exist in live mode."""
@@ -60,6 +62,16 @@ class StripeKeys:
                     state, problem = KeyState.UNANSWERED, type(error).__name__
                 yield KeyReport(operation, state, KeyMode(mode[1]) if mode else KeyMode.UNKNOWN, problem)
 
+    def check_account(self) -> AccountReport | None:
+        """Restricted keys need a permission for this that no sale needs, so a refusal is no fault."""
+        with suppress(HTTPError, OSError):
+            for key in dict.fromkeys(self._accepted):
+                answer = self._ask(key, "/account", None)
+                if answer.status == 200 and isinstance(enabled := answer.body.get("charges_enabled"), bool):
+                    pix = child(answer.body, "capabilities").get("pix_payments")
+                    return AccountReport(str(answer.body.get("country") or ""), enabled, str(pix or ""))
+        return None
+
     def _try(self, operation: str, key: str) -> tuple[KeyState, str]:
         of_another_key = self._payment
         for path, form in _REQUESTS[operation]:
@@ -72,6 +84,7 @@ class StripeKeys:
             answer = self._ask(key, f"/payment_intents/{of_another_key[0]}", None)
             if answer.status != 200:
                 return _failure(answer, f"a payment of the key {of_another_key[1]}; are both of one account?")
+        self._accepted.append(key)
         return KeyState.ACCEPTED, ""
 
     def _ask(self, key: str, path: str, form: bytes | None) -> Answer:

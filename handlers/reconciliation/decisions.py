@@ -26,6 +26,8 @@ if TYPE_CHECKING:
 
 SCHEDULE_SOURCE: Final = "aws.events"
 """Source of the scheduled event that starts a round."""
+THIN_SOURCE: Final = "cesta.aviso-ilegivel"
+"""The ``source`` that stands for an event of the gateway which Cesta cannot read."""
 GATEWAY_SOURCE: Final = "cesta.gateway"
 """Source of the event that says that something happened to a payment (``pagamentoId``)."""
 

@@ -18,6 +18,7 @@ from handlers.order.errors import (
     CestaError,
     CobrancaIndefinidaError,
     RefusalError,
+    RequisicaoRejeitadaError,
     TransientError,
 )
 from handlers.saga import fault_injection as faults
@@ -76,6 +77,8 @@ def _attempt(name: StepName, work: Step, event: object, request_id: str) -> Resu
         emit(Metric.STEP_DONE, texts={**done, "result": dict(result)})
         return result
     emit(_metric(failure))
+    if type(failure) is RequisicaoRejeitadaError:  # not its subclass: an amount is the customer's choice
+        emit(Metric.PAYMENTS_REJECTED)
     logger.warning("step failed", error=type(failure).__name__, detail=str(failure), stack=stack)
     # Raised outside the except block: Step Functions keeps the error's text and stack for 90 days, and __context__
     # would add the SDK's own error, which may contain the card token.

@@ -34,8 +34,8 @@ def _valid_token(_context: click.Context, _option: click.Parameter, value: str |
 @JSON
 def doctor(stack_name: str, order: bool, id_token: str | None, pix_token: str | None) -> Found:
     """Check a stack's account, quotas, policies, alarms and gateway keys, and say what to fix."""
-    from infra.ops.doctor.checks import is_good, run_checks
-    from infra.ops.doctor.findings import Finding, Result, Target, summary
+    from infra.ops.doctor.checks import is_complete, is_good, run_checks
+    from infra.ops.doctor.findings import Finding, Target, summary
     from infra.settings import stack_file
 
     config = None
@@ -52,6 +52,6 @@ def doctor(stack_name: str, order: bool, id_token: str | None, pix_token: str | 
                 progress(finding.text())
     finally:
         signal.signal(signal.SIGTERM, before)
-    good, complete = is_good(findings), all(finding.result is not Result.NOT_MADE for finding in findings)
+    good, complete = is_good(findings), is_complete(findings)
     view = {"stack": stack_name, "good": good, "complete": complete, "checks": findings}
     return Found(view, lambda: summary(findings), good=good)

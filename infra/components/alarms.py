@@ -47,7 +47,8 @@ class Alarms(pulumi.ComponentResource):
         self.arns: dict[str, pulumi.Output[str]] = {}
         self.topic = self._topic(names.topic, settings)
         arns = {key: machine.machine.arn for key, machine in machines.items()}
-        self.sources = Sources(names, arns, settings.warehouse, express and express.machine.arn)
+        lane = express and express.machine.arn
+        self.sources = Sources(names, arns, settings.warehouse, lane, stripe_events=bool(settings.stripe_events))
         for alarm in alarms(self.sources):
             self.add(alarm)
         for alarm in alarms(self.sources):

@@ -15,7 +15,7 @@ from infra.components.functions import FunctionSpec, LambdaFunction
 from infra.components.steps import warehouse_variables
 from infra.names import API_STAGE
 from infra.rest_api.cors import allow_origins
-from infra.rest_api.openapi import openapi
+from infra.rest_api.openapi import ACCESS_MODE, TLS_POLICY, openapi
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -30,7 +30,6 @@ if TYPE_CHECKING:
 
 _API_SECONDS: Final = 10
 """API Gateway gives up after 29 s, and a client long before."""
-_TLS_1_2_OR_NEWER: Final = "SecurityPolicy_TLS13_1_2_PFS_PQ_2025_09"
 _LARGEST_BURST: Final = 5000
 """API Gateway's quota for all the APIs of an account."""
 
@@ -85,9 +84,8 @@ class Api(pulumi.ComponentResource):
             name=names.api,
             body=body,
             endpoint_configuration={"types": "REGIONAL"},
-            # Card tokens cross this connection, and the default still accepts TLS 1.0.
-            security_policy=_TLS_1_2_OR_NEWER,
-            endpoint_access_mode="BASIC",
+            security_policy=TLS_POLICY,
+            endpoint_access_mode=ACCESS_MODE,
             opts=own,
         )
         aws.lambda_.Permission(

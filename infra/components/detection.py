@@ -6,7 +6,7 @@ Not on the embedded stack: its emulator has no CloudTrail, so the rule could nev
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 import pulumi
 import pulumi_aws as aws
@@ -23,6 +23,9 @@ if TYPE_CHECKING:
 
     from infra.components.alarms import Alarms
     from infra.settings import Settings
+
+_TEST_LINE_BYTES: Final = 150
+"""When a delivery is set up, AWS writes a line of 113 bytes into the log of reports. A report has more than 200."""
 
 
 def note_log_groups() -> dict[str, aws.cloudwatch.LogGroup]:
@@ -129,11 +132,16 @@ class Detection(pulumi.ComponentResource):
                 opts=pulumi.ResourceOptions(parent=self, depends_on=masks[-1:]),
             )
             masks.append(mask)
+        log = {"LogGroupName": findings.name}
         alarms.add(
             Alarm(
                 "cartao-em-log",
                 "A card number appeared in a log and was masked. The report in cartoes-achados says in which.",
-                {"reports": Series("AWS/Logs", "IncomingLogEvents", {"LogGroupName": findings.name}, "Sum")},
+                {
+                    "lines": Series("AWS/Logs", "IncomingLogEvents", log, "Sum"),
+                    "size": Series("AWS/Logs", "IncomingBytes", log, "Sum"),
+                },
+                expression=f"IF(size > {_TEST_LINE_BYTES} * lines, lines, 0)",
             )
         )
         return masks

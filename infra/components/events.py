@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import math
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Any, Final
 
 import pulumi
 import pulumi_aws as aws
@@ -27,7 +27,12 @@ if TYPE_CHECKING:
 WAREHOUSE_EVENTS: Final = (EventType.PAID, EventType.SHIPMENT_RESUMED, EventType.RETURN_REQUESTED)
 """What the warehouse's queue receives."""
 _HOUR: Final = 3600
+_LONGEST_RETENTION: Final = 14 * 24 * _HOUR
 _ARCHIVE_DAYS: Final = 30
+_WAREHOUSE_VISIBILITY: Final = 300
+_WAREHOUSE_RECEIVES: Final = 48
+"""Four hours of failures. SQS leaves a message that was received three times out of the queue's age, so without a
+dead-letter queue it would expire with no alarm."""
 _ORDERS_PER_PUBLISHER: Final = 20
 """A second, if each of its calls to AWS takes some 10 ms."""
 
@@ -47,16 +52,30 @@ class Events(pulumi.ComponentResource):
         self.to_warehouse: list[pulumi.Resource] = []
         self.warehouse_queue: aws.sqs.Queue | None = None
         if settings.warehouse:
-            self.warehouse_queue, policy = self._queue(names.warehouse_queue)
+            redrive = {"deadLetterTargetArn": self._dlq.arn, "maxReceiveCount": _WAREHOUSE_RECEIVES}
+            self.warehouse_queue, policy = self._queue(
+                names.warehouse_queue,
+                # A dead letter keeps its age, and must stay long enough to fire its alarm.
+                seconds=_LONGEST_RETENTION - _HOUR,
+                visibility_timeout_seconds=_WAREHOUSE_VISIBILITY,
+                redrive_policy=pulumi.Output.json_dumps(redrive),
+            )
             self.to_warehouse = [self._target(self.warehouse_queue, policy), dlq_policy]
         self._publisher(tables, code, [archive, dlq_policy, *self.to_warehouse])
         self.register_outputs({"bus": self.bus.name})
 
-    def _queue(self, name: str) -> tuple[aws.sqs.Queue, aws.sqs.QueuePolicy]:
+    def _queue(
+        self, name: str, seconds: int = _LONGEST_RETENTION, **more: Any
+    ) -> tuple[aws.sqs.Queue, aws.sqs.QueuePolicy]:
         base = name.removeprefix(f"{self._names.prefix}-")
         # SQS's own key: EventBridge cannot send to a queue that has the AWS managed KMS key.
         queue = aws.sqs.Queue(
-            base, name=name, message_retention_seconds=14 * 24 * _HOUR, sqs_managed_sse_enabled=True, opts=self._own
+            base,
+            name=name,
+            message_retention_seconds=seconds,
+            sqs_managed_sse_enabled=True,
+            opts=self._own,
+            **more,
         )
         policy = as_json(lambda stack: policy_of(stack, base), self._settings)
         return queue, aws.sqs.QueuePolicy(base, queue_url=queue.url, policy=policy, opts=self._own)

@@ -10,7 +10,7 @@ import pulumi_aws as aws
 
 from handlers.common import environment as env
 from handlers.reconciliation.audit import AUDIT_SOURCE
-from handlers.reconciliation.decisions import GATEWAY_SOURCE
+from handlers.reconciliation.decisions import GATEWAY_SOURCE, THIN_SOURCE
 from handlers.saga.sagas import MACHINES
 from infra.components.access import as_json
 from infra.components.functions import FunctionSpec, LambdaFunction
@@ -83,6 +83,7 @@ class Reconciler(pulumi.ComponentResource):
         self.stripe_bus: aws.cloudwatch.EventBus | None = None
         if settings.stripe_events is not None:
             self._listen_to_stripe(names.gateway_events_rule, settings.stripe_events)
+            self._notice_thin_events(names.thin_events_rule, settings.stripe_events)
         self.register_outputs({"arn": self.function.arn})
 
     def _rule_on_deaths(self, name: str, machines: Mapping[str, pulumi.Output[str]]) -> None:
@@ -144,6 +145,19 @@ class Reconciler(pulumi.ComponentResource):
             "input_template": f'{{"source": "{GATEWAY_SOURCE}", "tipo": <type>, "pagamentoId": <payment>}}',
         }
         self._built.call_on("stripe", rule, event_bus_name=bus.name, input_transformer=told)
+
+    def _notice_thin_events(self, name: str, source: str) -> None:
+        """They have other types and no object, so no other rule matches. A ping (``v2.``) comes with either kind."""
+        bus = self.stripe_bus and self.stripe_bus.name
+        rule = aws.cloudwatch.EventRule(
+            "thin-events",
+            name=name,
+            description="Stripe's destination sends thin events: the reconciler counts them for an alarm",
+            event_bus_name=bus,
+            event_pattern=json.dumps({"source": [source], "detail-type": [{"prefix": "v1."}]}),
+            opts=self._own,
+        )
+        self._built.call_on("thin-events", rule, event_bus_name=bus, input=json.dumps({"source": THIN_SOURCE}))
 
 
 def _spec(

@@ -28,6 +28,9 @@ API_DIR: Final = ROOT / "api"
 """The Chalice project."""
 
 GATEWAY_RESPONSES: Final = "x-amazon-apigateway-gateway-responses"
+TLS_POLICY: Final = "SecurityPolicy_TLS13_1_2_PFS_PQ_2025_09"
+"""TLS 1.2 or newer. Card tokens cross this connection, and the default still accepts TLS 1.0."""
+ACCESS_MODE: Final = "BASIC"
 
 Document: TypeAlias = "dict[str, Any]"
 
@@ -72,6 +75,10 @@ def openapi(
     """
     body: Document = _Generator(invoke_arn).generate_swagger(app)
     body["info"]["title"] = title
+    if on_aws:
+        # The provider imports the document in overwrite mode, which resets what the document does not say.
+        body["x-amazon-apigateway-security-policy"] = TLS_POLICY
+        body["x-amazon-apigateway-endpoint-access-mode"] = ACCESS_MODE
     # The stage's throttle refills every second.
     body[GATEWAY_RESPONSES] = {"THROTTLED": {"responseParameters": {"gatewayresponse.header.Retry-After": "'1'"}}}
     for_warehouse = Authorizer.IAM if on_aws or authorizer is not Authorizer.NONE else authorizer

@@ -72,6 +72,8 @@ def _value(node: ast.expr, series: Mapping[str, Points]) -> Points | float:
 def _call(name: str, arguments: list[ast.expr], series: Mapping[str, Points]) -> Points | float:
     if name == "SUM" and ast.unparse(arguments[0]) == "METRICS()":
         return [_sum(points) for points in zip(*series.values(), strict=True)]
+    if name == "SUM" and ast.unparse(arguments[0]) == "FILL(METRICS(), 0)":
+        return [_sum(points) or 0 for points in zip(*series.values(), strict=True)]
     values = [_value(argument, series) for argument in arguments]
     match name, values:
         case "SUM", [list() as listed]:

@@ -77,10 +77,10 @@ USED_BY: Final = {
 }
 """The service that may use a resource without a role."""
 
+_STRIPES_RULES: Final = [PROD.stripe("rule", f"avisos-{one}") for one in ("do-gateway", "de-pix", "ilegiveis")]
 WITHOUT_NAMES: Final = (
     PROD.stripe("event-bus"),
-    PROD.stripe("rule"),
-    PROD.stripe("rule", "avisos-de-pix"),
+    *_STRIPES_RULES,
     PROD.arn("kms", "key/*"),
     PROD.arn("lambda", "event-source-mapping:*"),
     *(
@@ -255,7 +255,7 @@ def _is_service(statement: Statement, service: str | None) -> bool:
 def _for_us(statement: Statement, service: str | None) -> bool:
     """Whether it is the service that we expect, and acts for a resource of ours."""
     sources = listed(statement.get("Condition", {}).get("ArnLike", {}).get("aws:SourceArn", "*"))
-    unnamed = {PROD.arn("execute-api", "<api>/*"), PROD.stripe("rule"), PROD.stripe("rule", "avisos-de-pix")}
+    unnamed = {PROD.arn("execute-api", "<api>/*"), *_STRIPES_RULES}
     ours = all(_is_ours(source) or source in unnamed for source in sources)
     return _is_service(statement, service) and ours
 

@@ -48,7 +48,7 @@ def test_each_stack_has_these_alarms_and_exports_their_names(stack: Run) -> None
             for ending in ("falhou", "expirou", "abortada")
         ),
         *("compensacoes-demais", "funcoes-limitadas", "tabelas-limitadas", "maquinas-limitadas"),
-        "sem-vendas",
+        *("sem-vendas", "pagamentos-rejeitados", "estorno-sem-saldo"),
         *("gateway-fora", "iniciador-falhou", "desfeitos-fora-do-normal"),
         *(f"{suffix}-aviso" for suffix in SUPPRESSED),
         "tabelas-limitadas-2",
@@ -115,7 +115,7 @@ def test_an_address_is_subscribed_if_the_stack_gives_one(dev: Run, otherwise: Ru
 
 def test_an_expression_is_the_only_thing_watched_and_every_metric_has_the_alarms_period(stack: Run) -> None:
     on_expressions = [alarm.inputs for alarm in stack.of(ALARM) if "metricQueries" in alarm.inputs]
-    assert len(on_expressions) == 13
+    assert len(on_expressions) == (13 if stack.stack == "local" else 14)
     for alarm in on_expressions:
         asked = alarm["metricQueries"]
         assert len([one for one in asked if one["returnData"] and one["id"] != alarm.get("thresholdMetricId")]) == 1
@@ -203,6 +203,8 @@ def test_throttling_that_goes_on_rings_and_a_single_moment_of_it_does_not(suffix
     quiet: dict[str, list[float | None]] = {key: [None, None] for key in others}
     assert rings(DECLARED[suffix], quiet | {first: [1, 2]})
     assert not rings(DECLARED[suffix], quiet | {first: [1, None]})
+    # Without a value, an alarm on DynamoDB's metrics may stay red for ever.
+    assert evaluate(DECLARED[suffix].expression, quiet | {first: [1, None]}) == [1, 0]
 
 
 def test_a_failed_round_rings_though_the_function_did_not_fail() -> None:
@@ -244,7 +246,7 @@ def test_the_composite_names_alarms_of_its_stack_and_tells_its_end_too(stack: Ru
     assert composite.inputs["okActions"] == composite.inputs["alarmActions"] == [stack.exports["topicArn"]]
 
 
-HURT = ("api-5xx", "sem-vendas", "api-lenta", "pedidos-parados", "fila-acumulando", "caso-antigo")
+HURT = ("api-5xx", "sem-vendas", "api-lenta", "pedidos-parados", "fila-acumulando", "iniciador-falhou", "caso-antigo")
 DEAD = ("pedidos-na-dlq", "pedido-falhou", "pedido-expirou", "pedido-abortada", "retomada-falhou", "retomada-expirou")
 
 

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any, cast
 
 import pytest
 
+from tests.kit.metric_math import evaluate
 from tests.program.harness import ACCOUNT, REGION
 
 if TYPE_CHECKING:
@@ -131,12 +132,27 @@ def test_a_number_after_the_portuguese_word_is_masked(prod: Run, line: str, mask
     assert not re.search(r"\d", left) if masked else left == line
 
 
-def test_the_first_report_rings(prod: Run) -> None:
+@pytest.mark.parametrize("overhead", [0, 26], ids=["bare", "as billed"])
+def test_the_first_report_rings_and_awss_own_test_lines_do_not(prod: Run, overhead: int) -> None:
     alarm = prod.one("cloudwatch/metricAlarm:MetricAlarm", "cesta-saga-cartao-em-log").inputs
-    assert (alarm["namespace"], alarm["metricName"]) == ("AWS/Logs", "IncomingLogEvents")
-    assert alarm["dimensions"] == {"LogGroupName": "/aws/vendedlogs/cesta-cartoes-achados"}
+    result, *metrics = alarm["metricQueries"]
+    assert {one["metric"]["dimensions"]["LogGroupName"] for one in metrics} == {"/aws/vendedlogs/cesta-cartoes-achados"}
     assert (alarm["comparisonOperator"], alarm["threshold"]) == ("GreaterThanThreshold", 0)
     assert alarm["alarmActions"] == [prod.exports["topicArn"]]
+
+    def rings(*lines: str) -> bool:
+        sums = {"IncomingLogEvents": len(lines), "IncomingBytes": sum(len(line) + overhead for line in lines)}
+        return evaluate(result["expression"], {one["id"]: [sums[one["metric"]["metricName"]]] for one in metrics}) != [
+            0
+        ]
+
+    test = "Permissions are set correctly to allow AWS CloudWatch Logs to write into your logs while creating a subscription."  # noqa: E501
+    # The shortest that the form in AWS's guide allows.
+    report = (
+        '{"auditTimestamp":"2023-01-23T21:11:20Z","resourceArn":"arn:aws:logs:sa-east-1:111122223333:log-group:'
+        '/aws/lambda/cesta-api:*","dataIdentifiers":[{"name":"NumeroDeCartao","count":1,"detections":[{"start":1,"end":9}]}]}'
+    )
+    assert (rings(report), rings(test, report), rings(test), rings(*[test] * 20)) == (True, True, False, False)
 
 
 def test_only_the_embedded_stack_is_not_watched(dev: Run, prod: Run, local: Run) -> None:

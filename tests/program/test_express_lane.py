@@ -13,7 +13,7 @@ from infra.order_saga.definition import ORDER_SAGA
 from infra.order_saga.followed import express_in_use
 from infra.order_saga.kept import steps_in_order
 from infra.settings import SettingsError, load
-from sagaproof import Times, compile_saga
+from sagaproof import Times, compile_express, compile_saga
 from tests.program.dry_run import shared_run
 
 ARN = "arn:aws:states:us-east-1:111122223333:stateMachine:cesta-saga-expressa"
@@ -65,3 +65,9 @@ def test_a_deleted_machine_counts_while_its_metric_shows_a_run(datapoints, in_us
         assert express_in_use(sfn, cloudwatch, ARN) is in_use
     assert asked[0]["Dimensions"] == [{"Name": "StateMachineArn", "Value": ARN}]
     assert timedelta(minutes=15) <= datetime.now(UTC) - asked[0]["StartTime"] < timedelta(minutes=20)
+
+
+def test_the_lane_does_not_ask_for_a_retry_count_that_aws_may_not_have() -> None:
+    states = compile_express(ORDER_SAGA)["States"]
+    assert "RetryCount" not in json.dumps(states)
+    assert states["CobrarPagamento"]["Parameters"]["Payload"]["contexto"]["tentativa"] == 0

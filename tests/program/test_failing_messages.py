@@ -1,8 +1,7 @@
 """SQS leaves a message out of ApproximateAgeOfOldestMessage from its third receive on, so age alone misses it."""
 
+import json
 import re
-
-import pytest
 
 from handlers.saga.sagas import MACHINES
 from infra.components.observability.alarms import NOTICE, SUPPRESSED, alarms, customers_hurt
@@ -10,12 +9,14 @@ from infra.components.observability.series import Sources
 from infra.names import Names
 
 
-@pytest.mark.xfail(strict=True, raises=AssertionError, reason="the warehouse's queue has no dead-letter queue")
 def test_a_paid_order_that_the_warehouse_keeps_failing_on_is_set_aside(otherwise):
-    assert "redrivePolicy" in otherwise.one("sqs/queue:Queue", "cesta-other-separacao").inputs
+    queue = otherwise.one("sqs/queue:Queue", "cesta-other-separacao").inputs
+    redrive = json.loads(queue["redrivePolicy"])
+    alarm = otherwise.one("cloudwatch/metricAlarm:MetricAlarm", "cesta-other-saga-eventos-na-dlq").inputs
+    assert redrive["deadLetterTargetArn"].endswith(f":{alarm['dimensions']['QueueName']}")
+    assert 3600 < redrive["maxReceiveCount"] * queue["visibilityTimeoutSeconds"] < 6 * 3600
 
 
-@pytest.mark.xfail(strict=True, raises=AssertionError, reason="no alarm that fires then is part of the rule")
 def test_customers_count_as_affected_while_the_starter_fails_on_every_order(otherwise):
     sources = Sources(Names("prod"), {machine.key: "arn" for machine in MACHINES}, warehouse=True)
     by_name = {one.suffix: one for one in alarms(sources)}

@@ -116,3 +116,9 @@ def test_where_customers_call_the_api_one_machine_gets_a_share_of_its_requests(p
 
 def test_the_embedded_stack_has_an_open_door(local: Run) -> None:
     assert "securityDefinitions" not in local.body()
+
+
+def test_the_document_that_overwrites_the_api_keeps_its_tls_policy(prod: Run) -> None:
+    (api,) = prod.of("apigateway/restApi:RestApi")
+    said = [prod.body()[f"x-amazon-apigateway-{name}"] for name in ("security-policy", "endpoint-access-mode")]
+    assert said == [api.inputs["securityPolicy"], api.inputs["endpointAccessMode"]]

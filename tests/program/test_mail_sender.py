@@ -12,9 +12,9 @@ from infra import ROOT
 from tests.program.dry_run import run_program
 
 
-def declared(tmp_path, sender):
+def declared(tmp_path, sender, topic="topic"):
     copy = shutil.copytree(ROOT / "docs/examples/mail", tmp_path / "mail")
-    values = {"sender": sender, "eventBusName": "bus", "addressFunctionArn": "function", "alarmTopicArn": "topic"}
+    values = {"sender": sender, "eventBusName": "bus", "addressFunctionArn": "function", "alarmTopicArn": topic}
 
     def program():
         runpy.run_path(str(copy / "__main__.py"))
@@ -36,3 +36,8 @@ def test_ses_gets_ascii_and_the_role_names_the_bare_address(tmp_path, sender):
 def test_a_sender_without_an_address_is_refused(tmp_path):
     with pytest.raises(pulumi.RunError, match="must look like"):
         declared(tmp_path, "Loja")
+
+
+def test_cestas_own_topic_is_refused_because_the_alarm_could_not_publish_to_it(tmp_path, prod):
+    with pytest.raises(pulumi.RunError, match="a topic of your own"):
+        declared(tmp_path, "loja@example.com", prod.exports["topicArn"])

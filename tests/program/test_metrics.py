@@ -211,4 +211,4 @@ def _well_formed(where: str, expression: str, ids: set[str]) -> None:
     called, named = names_in(expression)
     assert called <= MATH_FUNCTIONS, f"{where}: {called - MATH_FUNCTIONS}"
     assert named <= ids, f"{where}: {named - ids}"
-    assert named or called == {"SUM", "METRICS"}, where
+    assert named or called - {"FILL"} == {"SUM", "METRICS"}, where

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING
 
+from handlers.reconciliation.decisions import THIN_SOURCE
 from tests.program.harness import queue_arn
 
 if TYPE_CHECKING:
@@ -83,3 +84,14 @@ def test_of_stripes_events_only_the_type_and_the_payments_id_leave_their_bus(oth
 
 def test_a_stack_without_stripes_events_has_only_its_own_bus(stack: Run) -> None:
     assert stack.names_of("cloudwatch/eventBus:EventBus") == {stack.names.event_bus}
+
+
+def test_stripes_thin_events_reach_an_alarm_and_nothing_of_them_leaves_their_bus(otherwise: Run) -> None:
+    rule = otherwise.one(RULE, otherwise.names.thin_events_rule).inputs
+    assert rule["eventBusName"] == "aws.partner/stripe.com/ed_1"
+    assert json.loads(rule["eventPattern"])["detail-type"] == [{"prefix": "v1."}]
+    (target,) = [one.inputs for one in otherwise.of(TARGET) if one.name == "thin-events"]
+    assert target["arn"].endswith(otherwise.names.reconciler_function)
+    assert json.loads(target["input"]) == {"source": THIN_SOURCE}
+    alarm = otherwise.one("cloudwatch/metricAlarm:MetricAlarm", otherwise.names.alarm("avisos-ilegiveis")).inputs
+    assert (alarm["metricName"], alarm["threshold"]) == ("AvisosIlegiveis", 0)

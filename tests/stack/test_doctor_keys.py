@@ -11,6 +11,7 @@ from handlers import charge_payment
 from handlers.domain import wiring
 from handlers.order.gateway import Traits
 from handlers.wiring import payments
+from infra.local.gateway.answers import RefusedError
 from infra.local.gateway.core import Gateway
 from infra.local.gateway.server import SimulatorServer
 from infra.ops.doctor.orders import send_orders
@@ -95,3 +96,12 @@ def test_an_adapter_without_the_optional_methods_gets_no_order(check, monkeypatc
     monkeypatch.setitem(wiring.ADAPTERS, "simulator", wiring.Adapter(Traits(fence=True), lambda _: object()))
     keys, (found,) = check()
     assert (found.result, keys.cards) == ("not_made", ())
+
+
+@pytest.mark.parametrize(("status", "result"), [(200, "passed"), (403, "not_made"), (503, "not_made")])
+def test_the_account_is_read_where_a_key_may_and_the_keys_pass_either_way(check, server, status, result):
+    if status != 200:
+        ask, refusal = server.gateway.request, RefusedError(status, "No.").answer
+        server.gateway.request = lambda method, path, *rest: refusal if "account" in path else ask(method, path, *rest)
+    keys, found = check()
+    assert [one.result for one in (*found, *keys.account())] == [*["passed"] * 3, result]

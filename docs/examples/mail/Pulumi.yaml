@@ -16,7 +16,7 @@ config:
     description: your Lambda function that knows an order's e-mail address
   alarmTopicArn:
     type: string
-    description: your SNS topic that hears of mails that could not be sent
+    description: your SNS topic that hears of mails that could not be sent; not Cesta's, which takes only its own alarms
   permissionsBoundary:
     type: string
     default: ""

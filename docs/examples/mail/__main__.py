@@ -21,6 +21,9 @@ display_name, from_address = parseaddr(sender)
 if "@" not in from_address or not from_address.isascii():
     raise pulumi.RunError('order-mail:sender must look like loja@example.com or "Loja" <loja@example.com>')
 sender = formataddr((display_name, from_address))  # SES takes accents only MIME-encoded
+topic = config.require("alarmTopicArn")
+if topic.endswith("-saga-alertas"):
+    raise pulumi.RunError("order-mail:alarmTopicArn must be a topic of your own: Cesta's takes only Cesta's alarms")
 
 
 def code() -> pulumi.FileArchive:
@@ -61,7 +64,7 @@ aws.cloudwatch.MetricAlarm(
     comparison_operator="GreaterThanThreshold",
     threshold=0,
     treat_missing_data="notBreaching",
-    alarm_actions=[config.require("alarmTopicArn")],
+    alarm_actions=[topic],
 )
 
 pattern = json.dumps({"source": ["cesta.pedidos"], "detail-type": EVENTS})

@@ -79,6 +79,7 @@ def alarms(sources: Sources) -> tuple[Alarm, ...]:
         _refunds(sources),
         _undone(sources),
         _holds(sources),
+        *_account(sources),
         *_events(sources),
         *_throttled("funcoes-limitadas", "Lambda refuses calls: too many run at once.", sources.throttled_functions()),
         *_throttled("tabelas-limitadas", "DynamoDB refuses reads or writes.", sources.throttled_tables()),
@@ -93,7 +94,15 @@ def customers_hurt(names: Mapping[str, str]) -> str:
     hours. An order that died hurts nobody yet: the reconciler makes a case of it. So dead orders count only while that
     is down.
     """
-    hurt = ("api-5xx", "api-lenta", "pedidos-parados", "fila-acumulando", "sem-vendas", "caso-antigo")
+    hurt = (
+        "api-5xx",
+        "api-lenta",
+        "pedidos-parados",
+        "fila-acumulando",
+        "iniciador-falhou",
+        "sem-vendas",
+        "caso-antigo",
+    )
     net_down = ("conciliador-parado", "conciliador-falhou")
     dead = ("pedidos-na-dlq", *(f"{machine.key}-{ending}" for machine in MACHINES for ending in _FAILURES))
     dead += (EXPRESS_DIED,) if EXPRESS_DIED in names else ()
@@ -146,7 +155,7 @@ def _entry(sources: Sources) -> Iterator[Alarm]:
         "pedidos-parados",
         "An accepted order has waited for more than 5 minutes to start.",
         {"age": sources.queue(entry, "ApproximateAgeOfOldestMessage")},
-        # Orders wait for seconds. After two redeliveries something is wrong.
+        # Orders wait for seconds. SQS leaves out a message that was received three times: see iniciador-falhou.
         threshold=300,
     )
     yield Alarm(
@@ -225,11 +234,36 @@ def _holds(sources: Sources) -> Alarm:
     )
 
 
+def _account(sources: Sources) -> Iterator[Alarm]:
+    """What only the owner of the gateway's account can mend."""
+    yield Alarm(
+        "pagamentos-rejeitados",
+        "The gateway rejected several of our requests for a payment in the last hour. No card is at fault.",
+        {"orders": sources.own(Metric.PAYMENTS_REJECTED, "cobrar-pagamento")},
+        # While cards sell, sem-vendas misses an account without Pix. One or two may be a customer's wrong token.
+        threshold=2,
+        period=_HOUR,
+    )
+    yield Alarm(
+        "estorno-sem-saldo",
+        "A refund that was made at the gateway has waited for days for the shop's balance.",
+        {"refunds": sources.own(Metric.REFUNDS_WITHOUT_BALANCE, "conciliador")},
+        period=_HOUR,
+    )
+    if sources.stripe_events:
+        yield Alarm(
+            "avisos-ilegiveis",
+            "Stripe sends thin events, which Cesta cannot read. Disputes go unnoticed.",
+            {"events": sources.own(Metric.THIN_EVENTS, "conciliador")},
+            period=_HOUR,
+        )
+
+
 def _events(sources: Sources) -> Iterator[Alarm]:
     names = sources.names
     yield Alarm(
         "eventos-na-dlq",
-        "Some events could not be published or delivered.",
+        "Some events could not be published or delivered, or the warehouse keeps failing on them.",
         {"messages": sources.queue(names.events_dlq, "ApproximateNumberOfMessagesVisible")},
     )
     yield Alarm(
@@ -346,7 +380,8 @@ def _throttled(suffix: str, says: str, series: Sequence[Series]) -> Iterator[Ala
             suffix if first == 0 else f"{suffix}-{first // _MOST_METRICS + 1}",
             f"{says} Nothing is lost, but everything takes longer.",
             {f"m{number}": one for number, one in enumerate(series[first : first + _MOST_METRICS])},
-            expression="SUM(METRICS())",
+            # DynamoDB reports nothing while all is well, and an alarm on its metrics may keep its state without data.
+            expression="SUM(FILL(METRICS(), 0))",
             period=_FIVE_MINUTES,
             periods=2,
         )

@@ -40,6 +40,7 @@ class Sources:
     machines: Mapping[str, pulumi.Input[str]]
     warehouse: bool = False
     express: pulumi.Input[str] | None = None  # the Express machine's ARN
+    stripe_events: bool = False
 
     def queue(self, name: str, metric: str, stat: str = "Maximum") -> Series:
         return Series("AWS/SQS", metric, {"QueueName": name}, stat)

@@ -323,6 +323,9 @@ class Gateway:
     def _look_up(self, endpoint: str, object_id: str, given: Mapping[str, str]) -> dict[str, object]:
         if endpoint == "GET /v1/payment_intents/{id}":
             return self._shown(self._payment(object_id), given)
+        if endpoint == "GET /v1/account":
+            offers = {"card_payments": "active", "pix_payments": "active"}
+            return {"object": "account", "country": "BR", "charges_enabled": True, "capabilities": offers}
         if endpoint == "GET /v1/refunds/{id}":
             if object_id not in self._refunds:
                 raise no_such("refund", object_id, status=404, param="id")

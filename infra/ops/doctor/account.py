@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 
 from infra.ops.doctor.findings import Finding, Result, Target
 from infra.ops.health.alarms_view import look_at_alarms
+from infra.rest_api.openapi import TLS_POLICY
 from infra.settings import SettingsError
 
 if TYPE_CHECKING:
@@ -50,7 +51,7 @@ def region(target: Target) -> Iterator[Finding]:
 def deployment(target: Target) -> Iterator[Finding]:
     """The state machines and the API exist."""
     stack = target.stack
-    apis = {api["name"] for api in target.listed("apigateway", "get_rest_apis", "items")}
+    apis = {api["name"]: api for api in target.listed("apigateway", "get_rest_apis", "items")}
     missing = [] if stack.names.api in apis else [stack.names.api]
     for arn in (*stack.machines.values(), *([stack.express_machine] if target.express else [])):
         try:
@@ -62,6 +63,15 @@ def deployment(target: Target) -> Iterator[Finding]:
         yield Finding("deployment", Result.FAILED, cause, target.command("pulumi up"))
     else:
         yield Finding("deployment", Result.PASSED, "the API and the state machines exist")
+        if not stack.is_local:
+            yield _tls(target, apis[stack.names.api].get("securityPolicy"))
+
+
+def _tls(target: Target, policy: str | None) -> Finding:
+    if policy == TLS_POLICY:
+        return Finding("api-tls", Result.PASSED, "the API takes TLS 1.2 or newer")
+    cause = f"the API's security policy is {policy or 'the default'}, and should be {TLS_POLICY}"
+    return Finding("api-tls", Result.WARNING, cause, f"{target.command('pulumi up --refresh')}, and wait 15 minutes")
 
 
 def api_roles(target: Target) -> Iterator[Finding]:

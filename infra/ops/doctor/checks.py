@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from infra.ops.doctor import account, events, permissions, quotas
 from infra.ops.doctor.findings import Finding, Result, Target, attempted
-from infra.ops.doctor.keys import KeyCheck
+from infra.ops.doctor.keys import ACCOUNT_CHECK, KeyCheck
 from infra.ops.doctor.orders import send_orders
 
 if TYPE_CHECKING:
@@ -34,6 +34,7 @@ def run_checks(
         "alarms": account.alarms(target),
         "events": events.publishing(target),
         "keys": keys.findings(),
+        ACCOUNT_CHECK: keys.account(),
         "order": send_orders(target, keys, id_token, pix_token) if order else (),
     }
     for name, findings in checks.items():
@@ -51,3 +52,8 @@ def is_good(findings: Iterable[Finding]) -> bool:
         one.result is Result.FAILED or (one.result is Result.NOT_MADE and one.check.startswith("order"))
         for one in findings
     )
+
+
+def is_complete(findings: Iterable[Finding]) -> bool:
+    """Every check was made that the documented permissions allow."""
+    return all(one.result is not Result.NOT_MADE or one.check == ACCOUNT_CHECK for one in findings)

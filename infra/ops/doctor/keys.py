@@ -3,16 +3,19 @@
 from __future__ import annotations
 
 import json
-from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any, Final
 
 from handlers.common import environment
-from handlers.key_check.report import SOURCE, KeyMode, KeyReport, KeyState
+from handlers.key_check.report import SOURCE, AccountReport, KeyMode, KeyReport, KeyState
 from handlers.order.status import StepName
 from infra.ops.doctor.findings import Finding, Result, Target
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
+
+ACCOUNT_CHECK: Final = "gateway-account"
+"""Keys need no permission for it, so a report is complete without it."""
 
 
 @dataclass
@@ -24,6 +27,7 @@ class KeyCheck:
     """A good and a declined test card, once every key is known to be a working test key."""
     obstacle: str = "it is not known whether the gateway's keys are live"
     """Why there are no cards."""
+    _told: dict[str, Any] = field(default_factory=dict[str, Any])  # of the gateway that charges
 
     def findings(self) -> Iterator[Finding]:
         """One for each key."""
@@ -47,12 +51,36 @@ class KeyCheck:
                 yield Finding(f"keys/{gateway}", Result.FAILED, "live and test keys are mixed", step)
             if index > 0:
                 continue
+            self._told = told
             if KeyMode.LIVE in modes:
                 self.obstacle = f"a key of {gateway} is live"
             elif any(key.state != KeyState.ACCEPTED for key in keys):
                 self.obstacle = f"a key of {gateway} does not work"
             elif modes == {KeyMode.TEST}:
                 self.cards, self.obstacle = told["test_cards"], f"the adapter of {gateway} names no test cards"
+
+    def account(self) -> Iterator[Finding]:
+        """Test mode takes what the account may not take live. It follows `findings`."""
+        if "account" not in self._told:  # another adapter, or the functions of an older release
+            return
+        look = "in the gateway's dashboard, see that payments and, with cesta:pix, Pix are active"
+        if self._told["account"] is None:
+            yield Finding(ACCOUNT_CHECK, Result.NOT_MADE, "not checked: no key could read the account", look)
+            return
+        account, pix = AccountReport(**self._told["account"]), self.target.settings.pix
+        live = any(key["mode"] == KeyMode.LIVE for key in self._told["keys"])
+        fault = Result.FAILED if live else Result.WARNING
+        if not account.takes_payments:
+            yield Finding(ACCOUNT_CHECK, fault, "the account cannot take live payments", look)
+        elif pix and account.pix != "active":
+            cause = f"cesta:pix is on, and the account's Pix is {account.pix or 'not listed'}"
+            step = f"ask the gateway for Pix, or {self.target.command('pulumi config set cesta:pix false')}"
+            yield Finding(ACCOUNT_CHECK, fault if account.pix else Result.WARNING, cause, step)
+        elif pix and account.country != "BR":
+            cause = "outside Brazil, a Pix needs the customer's CPF and a notice of the IOF tax"
+            yield Finding(ACCOUNT_CHECK, Result.WARNING, cause, "see docs/pix.md#limits")
+        else:
+            yield Finding(ACCOUNT_CHECK, Result.PASSED, "it takes payments" + (", and Pix" if pix else ""))
 
     def _no_report(self, gateway: str, function: str, error: str, message: str) -> Finding:
         # Older code takes the question for a malformed order, and does nothing.

@@ -42,10 +42,17 @@ class AlarmsView(TypedDict):
 
 
 def expected_alarms(
-    names: Names, machines: Mapping[str, str], *, on_aws: bool, warehouse: bool = False, express: bool = False
+    names: Names,
+    machines: Mapping[str, str],
+    *,
+    on_aws: bool,
+    warehouse: bool = False,
+    express: bool = False,
+    stripe_events: bool = False,
 ) -> set[str]:
     """The names of the alarms that a stack should have. ``machines`` are ARNs by key."""
-    on_metrics = alarms(Sources(names, machines, warehouse, names.machine(EXPRESS.key) if express else None))
+    lane = names.machine(EXPRESS.key) if express else None
+    on_metrics = alarms(Sources(names, machines, warehouse, lane, stripe_events))
     suffixes = {CUSTOMERS_HURT, *(alarm.suffix for alarm in on_metrics), *(one + NOTICE for one in SUPPRESSED)}
     # The emulator does not look for card numbers in logs.
     return {names.alarm(suffix) for suffix in (suffixes | {"cartao-em-log"} if on_aws else suffixes)}
@@ -66,7 +73,9 @@ def look_at_alarms(target: DeployedStack, *, express: bool = False) -> AlarmsVie
 
 def ringing_alarms(target: DeployedStack) -> list[str]:
     """The names of the alarms that ring. Those of other stacks may begin like ours."""
-    ours = expected_alarms(target.names, target.machines, on_aws=not target.is_local, warehouse=True, express=True)
+    ours = expected_alarms(
+        target.names, target.machines, on_aws=not target.is_local, warehouse=True, express=True, stripe_events=True
+    )
     deployed = _deployed(target, target.names.alarm(""))
     # One incident counts once.
     ours -= {target.names.alarm(suffix + NOTICE) for suffix in SUPPRESSED}

@@ -15,6 +15,7 @@ from infra.ops.doctor import account, orders, permissions, quotas
 from infra.ops.doctor.checks import is_good, run_checks
 from infra.ops.doctor.keys import KeyCheck
 from infra.order_saga.permissions import ALL_ROLES
+from infra.rest_api.openapi import TLS_POLICY
 
 COGNITO = {"authorizer": "cognito", "cognitoUserPoolArn": "arn:aws:cognito-idp:sa-east-1:123456789012:userpool/p"}
 
@@ -38,6 +39,17 @@ def test_a_mistyped_stack_is_said(aws):
 def test_a_terminal_in_another_region_is_warned(aws, monkeypatch, shell, result):
     monkeypatch.setenv("AWS_REGION", shell)
     assert results(account.region(aws.target())) == [result]
+
+
+@pytest.mark.parametrize(("policy", "result"), [(TLS_POLICY, "passed"), ("TLS_1_0", "warning")])
+def test_an_api_that_lost_its_tls_policy_is_said(aws, policy, result):
+    target = aws.target()
+    api = {"name": target.stack.names.api, "securityPolicy": policy}
+    aws["apigateway"].add_response("get_rest_apis", {"items": [api]})
+    machine = {"name": "m", "definition": "{}", "roleArn": "r", "type": "STANDARD", "creationDate": 0}
+    for arn in target.stack.machines.values():
+        aws["stepfunctions"].add_response("describe_state_machine", {"stateMachineArn": arn, **machine})
+    assert results(account.deployment(target)) == ["passed", result]
 
 
 def test_a_stack_that_is_not_deployed_is_said(aws):

@@ -43,7 +43,7 @@ def test_every_state_error_and_reason_has_words() -> None:
 def test_the_panel_explains_every_alarm() -> None:
     names = Names("prod")
     machines = {machine.key: "arn" for machine in MACHINES}
-    alarms = expected_alarms(names, machines, on_aws=True, warehouse=True, express=True)
+    alarms = expected_alarms(names, machines, on_aws=True, warehouse=True, express=True, stripe_events=True)
     assert {*map(section_of, PHRASES["alarm"])} == {section_of(name.removeprefix(names.alarm(""))) for name in alarms}
 
 

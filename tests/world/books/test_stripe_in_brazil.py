@@ -1,10 +1,14 @@
 """Answers that Stripe documents: refunds draw on the shop's balance, and a Pix has a maximum."""
 
+from unittest.mock import patch
+
 import pytest
 
 from handlers.deciding.decisions import Choice
+from handlers.reconciliation.decisions import THIN_SOURCE
 from infra.local.gateway.answers import Answer
 from infra.local.gateway.core import PIX_MAXIMUM
+from tests.inprocess.functions import CONCILIADOR
 from tests.inprocess.world import DAY, HOUR, Order
 from tests.kit.shop import TOTAL, UNDONE, GatewayDown, Waiting
 
@@ -33,6 +37,13 @@ def sell_by_pix(shop, **faults):
     shop.customer("pay")
     shop.hint()
     shop.wait()
+
+
+@pytest.fixture
+def metrics(shop):
+    names = []
+    with patch("handlers.common.metrics._write", lambda metric, *_: names.append(metric)):
+        yield names
 
 
 @pytest.fixture
@@ -138,3 +149,16 @@ def test_a_pix_above_its_maximum_is_told_to_use_a_card(shop, code, why):
     shop.wait()
     assert why in shop.get()["mensagem"]
     assert shop.get()["mensagem"].endswith("pague com cartão.")
+
+
+@pytest.mark.parametrize(("code", "counted"), [("payment_method_unactivated", 1), ("amount_too_large", 0)])
+def test_an_account_without_pix_is_counted_for_an_alarm_and_a_large_order_is_not(shop, metrics, code, counted):
+    refuse(shop, "/v1/payment_intents", code=code)
+    shop.place(Waiting())
+    shop.wait()
+    assert metrics.count("PagamentosRejeitados") == counted
+
+
+def test_a_thin_event_is_counted_for_its_alarm(shop, metrics):
+    shop.call(CONCILIADOR, {"source": THIN_SOURCE})
+    assert metrics == ["AvisosIlegiveis"]
