@@ -40,6 +40,12 @@ class Bug(NamedTuple):
 
 
 BUGS = {
+    "a refused refund is asked for at each retry": Bug(
+        "handlers.payments.refunds:_refused_since", "last.recorded_at >= since", "False"
+    ),
+    "nobody hears of a refund without balance": Bug(
+        "handlers.payments.stripe_answers:refund_from", "no_balance=no_balance", "no_balance=False"
+    ),
     "a gift needs no stock": Bug(
         "handlers.stock.balances:Stock._taking",
         "at_least(line.quantity)",

@@ -178,6 +178,16 @@ def return_requested(order):
 
 
 @state
+def refund_refused(order):
+    return order.refused_refunds and order.case
+
+
+@state
+def refund_waited_for_the_balance(order):
+    return order.case == "cancel_refund" and order.refunded == order.captured and not order.purchase.reversals
+
+
+@state
 def refund_failed_later(order):
     return any(one["status"] == "failed" for payment in order.payments for one in payment["refunds"])
 

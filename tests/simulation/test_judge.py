@@ -63,6 +63,12 @@ FORGERIES = {
     "a_confirmed_order_is_paid_or_a_case": lambda order, _: order.payments[0].update(captured=0),
     "no_more_is_refunded_than_was_cancelled": _refund,
     "what_was_cancelled_is_refunded": _cancel,
+    "a_refused_refund_is_not_repeated_unasked": lambda order, _: order.requests.extend(
+        [Request(0, "refund", "estorno", status=400)] * 3
+    ),
+    "a_refund_that_waits_for_the_balance_calls_a_person": lambda order, evidence: evidence.notes.without_balance.add(
+        order.purchase.id
+    ),
     "nothing_ships_unpaid": _pack_unpaid,
     "nothing_ships_that_was_taken_back_before_it_was_called_paid": _reverse,
     "the_warehouse_is_not_refused_in_silence": _refuse_the_warehouse,

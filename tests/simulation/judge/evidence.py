@@ -105,6 +105,7 @@ class Notes:
     price_changes: list = field(default_factory=list)  # when, and of which SKU
     places: int = 500  # for orders that wait for the gateway inside their executions
     old_rows: set = field(default_factory=set)  # the ids of orders that an earlier release accepted
+    without_balance: set = field(default_factory=set)  # the ids of orders whose refund waited for it for five days
     counts: list = field(default_factory=list)
     settings: list = field(default_factory=list)  # when, and all of them from then on
 
@@ -148,6 +149,10 @@ class Order:
         return sum(
             one["amount"] for payment in self.payments for one in payment["refunds"] if one["status"] != "failed"
         )
+
+    @property
+    def refused_refunds(self):
+        return [one for one in self.requests if (one.operation, one.status) == ("refund", 400)]
 
     @property
     def disputed(self):

@@ -54,6 +54,22 @@ def what_was_cancelled_is_refunded(order, evidence):
         yield f"the shop still keeps {owed} for goods that were cancelled, and nobody knows"
 
 
+@rule
+def a_refused_refund_is_not_repeated_unasked(order, evidence):
+    purchase = order.purchase
+    causes = (*purchase.decisions, *purchase.reversals, *order.faults, *order.described["cancellations"])
+    # A late approval is refunded by the step that charges, and by its compensation.
+    if len(order.refused_refunds) > 2 + len(causes):
+        yield f"the gateway refused its refund {len(order.refused_refunds)} times"
+
+
+@rule
+def a_refund_that_waits_for_the_balance_calls_a_person(order, evidence):
+    decided = {"retry", "close"}.intersection(order.purchase.decisions)
+    if order.purchase.id in evidence.notes.without_balance and not (order.case or decided):
+        yield "its refund waited for the shop's balance for five days, and nobody knows"
+
+
 def _cancelled_worth(order):
     """As docs/cancellations.md says, under "The amount"."""
     purchase, cancelled = order.purchase, cancelled_units(order)
@@ -179,7 +195,8 @@ def a_person_is_called_only_for_a_reason(order, evidence):
     trouble = order.faults or any(one.failed for one in order.requests) or purchase.stopped or purchase.reversals
     failed_refund = any(one["status"] == "failed" for payment in order.payments for one in payment["refunds"])
     late = failed_refund or purchase.bank_action == "pay_after_cancel"
-    if order.case and not (trouble or late):
+    no_balance = order.refused_refunds or purchase.id in evidence.notes.without_balance
+    if order.case and not (trouble or late or no_balance):
         yield f"it is a case ({order.case}), and neither AWS nor the gateway made any trouble for it"
 
 
