@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from dataclasses import dataclass
 from enum import StrEnum
@@ -219,6 +220,13 @@ class Table:
         It asks for no old values, so it never returns an attribute that the caller may not see.
         """
         return _refusal(self.client.update_item, self._update(key, changes, when)) is None
+
+    def update(self, key: str, *, update: str, condition: str, values: Item) -> bool:
+        """`write` with expressions as text, as the guide of 1.0.0 taught for a shop's own steps."""
+        names = {f"#{name}": name for name in re.findall(r"#(\w+)", f"{update} {condition}")}
+        request = {"UpdateExpression": update, "ConditionExpression": condition, "ExpressionAttributeNames": names}
+        filled = {"ExpressionAttributeValues": values} if values else {}
+        return _refusal(self.client.update_item, self._item(key) | request | filled) is None
 
     def write_or_see(self, key: str, *changes: Change, when: Condition) -> Refused | None:
         """Like `write`, but returns what stood in its way. Only for tables without secrets."""

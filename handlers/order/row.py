@@ -66,9 +66,7 @@ CANCELLATIONS: Final = Attribute("cancelamentos")  # list of `Cancellation`
 CANCELLING: Final = Attribute("cancelando")  # number of the one that runs
 STOCK_BY_HAND: Final = Attribute("estoqueManual")  # number of the one whose stock a person dealt with
 REFUND_BY_HAND: Final = Attribute("estornoManual")  # the same for its refund
-RETURNS: Final = Attribute(
-    "devolucoes"
-)  # by the API: requests to return goods, with the first four members of `Cancellation`
+RETURNS: Final = Attribute("devolucoes")  # by the API: requests to return goods, like the start of a `Cancellation`
 
 # --- The outbox. Every write that is an event appends to it ---
 EVENTS: Final = Attribute("eventos")  # list of `Event`

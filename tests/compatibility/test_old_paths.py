@@ -4,10 +4,12 @@ from importlib import import_module
 
 import pytest
 
+from handlers.common.table import Table, s
 from handlers.domain import NEW_PATHS, wiring
 from handlers.order.errors import GatewayIndisponivelError
 from handlers.order.gateway import Payment, PaymentState
 from handlers.wiring import payments, repositories
+from tests.kit.dynamo import FakeDynamo
 
 DOMAIN = """
     aws basket cards cases claim clock credentials environment errors event executions failures faults first_release
@@ -56,3 +58,11 @@ def test_a_path_that_never_was_is_still_an_error():
 def test_an_adapter_that_gives_no_status_is_understood_by_its_text(text, given, status):
     assert Payment(PaymentState.PREPARED, 1, problem=text, http_status=given).failed_with == status
     assert GatewayIndisponivelError("p-1", operation="cobranca", detail=text, http_status=given).http_status == status
+
+
+def test_a_step_written_from_the_guide_of_that_release_still_writes_its_attribute():
+    rows = {"p-1": {"pedidoId": s("p-1")}}
+    table = Table(FakeDynamo({"orders": "pedidoId"}, {"orders": rows}).client, "orders", "pedidoId")
+    reserve = {"update": "SET #janela = :r", "condition": "attribute_not_exists(#janela)", "values": {":r": s("R")}}
+    assert [table.update("p-1", **reserve) for _ in range(2)] == [True, False]
+    assert rows["p-1"]["janela"] == s("R")
