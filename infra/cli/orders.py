@@ -27,9 +27,8 @@ ID: Final = click.argument("order_id", metavar="ID", callback=valid_id)
 @JSON
 def order(order_id: str, stack_name: str) -> Found:
     """Show where order ID stopped, its money, its stock, what to do, and what to tell the customer."""
-    from infra.ops.orders.describe import describe
+    from infra.ops.orders.describe import describe, order_text
     from infra.ops.orders.order import read_order
-    from infra.ops.phrases.render import order_text
 
     stack = find_stack(stack_name)
     view = describe(read_order(stack, order_id), stack)

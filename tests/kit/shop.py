@@ -18,10 +18,9 @@ from handlers.reconciliation.decisions import GATEWAY_SOURCE
 from infra.local.gateway.answers import UNAVAILABLE
 from infra.ops.cancellation.proposal import propose, read_sale
 from infra.ops.cases.case_decisions import decisions
-from infra.ops.orders.describe import describe
+from infra.ops.orders.describe import describe, order_text
 from infra.ops.orders.facts import plain
 from infra.ops.orders.order import read_order
-from infra.ops.phrases.render import order_text
 from tests.inprocess import cancelling, person
 from tests.inprocess.cancelling import SHOP, answer_of, body_of, lines, send
 from tests.inprocess.functions import CONCILIADOR, DECIDER, HERE, RESERVATIONS, STOCK_TABLE, installed

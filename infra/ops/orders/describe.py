@@ -22,7 +22,8 @@ from infra.ops.orders.order import Pending
 from infra.ops.orders.tell import tell, with_shipment
 from infra.ops.orders.timeline import timeline
 from infra.ops.orders.way_taken import way_taken
-from infra.ops.phrases.words import clean, clean_sku
+from infra.ops.phrases.render import render
+from infra.ops.phrases.words import PORTUGUESE, Words, clean, clean_sku
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -461,3 +462,9 @@ def _cancelled(order: Order, look: str) -> NextStep:
     if row.CHECK_AT not in order.state.item:
         return NextStep("none", "doubt_is_over")
     return NextStep("follow", "doubt", look, again_at=datetime.fromisoformat(text(order.state.item, row.CHECK_AT)))
+
+
+def order_text(view: OrderView) -> str:
+    """An order for a terminal."""
+    customer = Words(PORTUGUESE, view.seen_at)
+    return render("order.txt", Words(now=view.seen_at), o=view, customer=customer)

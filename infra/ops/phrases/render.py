@@ -3,14 +3,11 @@
 from __future__ import annotations
 
 from functools import cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from jinja2 import Environment, PackageLoader, StrictUndefined, select_autoescape
 
-from infra.ops.phrases.words import PORTUGUESE, Words
-
-if TYPE_CHECKING:
-    from infra.ops.orders.describe import OrderView
+from infra.ops.phrases.words import Words
 
 
 @cache
@@ -31,9 +28,3 @@ def render(template: str, words: Words | None = None, **given: Any) -> str:
     tools = {"w": spoken, "say": spoken.say, "_": spoken.translate}
     # Nobody can type a no-break space, as in "R$ 140,00", to search for it.
     return _templates().get_template(template).render(**tools, **given).replace("\xa0", " ")
-
-
-def order_text(view: OrderView) -> str:
-    """An order for a terminal."""
-    customer = Words(PORTUGUESE, view.seen_at)
-    return render("order.txt", Words(now=view.seen_at), o=view, customer=customer)
