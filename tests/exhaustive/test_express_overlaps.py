@@ -1,18 +1,12 @@
 """The real handlers under overlapping runs of one order. The model checker assumes what these show."""
 
-import os
-import random
-from collections import Counter
-
 import pytest
 
 from handlers.order.errors import CestaError, RefusalError, TransientError
 from tests.inprocess.functions import FUNCTIONS, _Context
 from tests.inprocess.interleavings import every_order, in_one_turn
-from tests.inprocess.process import Moment
 from tests.inprocess.scene import AMOUNT, BALANCE, ORDER, UNITS, Scene, charge, step_event
-from tests.inprocess.world import Order
-from tests.kit.lane import STEPS, Lane
+from tests.kit.lane import STEPS
 
 pytestmark = pytest.mark.usefixtures("here")
 
@@ -87,50 +81,3 @@ def test_an_approval_that_overwrites_a_decline_confirms_nothing(here):
     scene.order(cobranca=charge("APROVADA", recusa={"S": "outro_cartao"}))
     with pytest.raises(CestaError, match="the saga will undo it"):
         scene.step("ConfirmarPedido")
-
-
-_TOKENS = (
-    *("tok-ok", "tok-ok", "tok-debito", "tok-forcar-recusa", "tok-500-cobrado", "tok-500-sem-cobrar"),
-    *("tok-timeout-cobrado", "tok-captura-perdida", "tok-banco-lento", "tok-indisponivel-2"),
-)
-
-
-def at_random(seed, *, old_arrow=False):
-    """Two Express runs and the Standard machine take turns by chance, while calls fail."""
-    dice = random.Random(seed)  # noqa: S311
-    world = Lane(Order(card_token=dice.choice(_TOKENS)), old_arrow=old_arrow)
-    world.start()
-    down, since, share = dice.choice([None, None, None, *STEPS[:3]]), dice.randrange(3), dice.choice([0, 0.05, 0.15])
-
-    def fault(call):
-        if call.function == down and call.invocation >= since:
-            return Moment.REQUEST_LOST
-        return dice.choice(list(Moment)) if call.function in FUNCTIONS and dice.random() < share else None
-
-    world.fault_of, world.interleaved = fault, True
-    doubled, repeated = dice.randrange(25), dice.randrange(120)
-    for turn in range(120):
-        if turn == doubled:
-            world.double()
-        if turn == repeated:
-            world.again()
-        due = [act for at, act in world._due() if at <= world.now]
-        dice.choice(due)() if due else world.happen(world.now + 100)
-    world.rest()
-    return world, (world.status("p-1"), world.stock_now()[1])
-
-
-def test_random_schedules_end_sold_or_undone():
-    ends = Counter()
-    for seed in range(int(os.environ.get("SCHEDULES", "250"))):
-        world, end = at_random(seed)
-        assert (world.is_case, world.broken()) == (False, []), f"seed {seed}\n{world.told()}"
-        ends[end] += 1
-    assert ends.keys() == {
-        ("CONFIRMADO", "EFETIVADA"),
-        *(("FALHOU_COMPENSADO", stock) for stock in ("LIBERADA", "CANCELADA")),
-    }
-
-
-def test_random_schedules_find_the_old_arrow():
-    assert any(at_random(seed, old_arrow=True)[1] == ("CONFIRMADO", "LIBERADA") for seed in range(1000))

@@ -11,9 +11,11 @@ import textwrap
 import time
 from contextlib import contextmanager
 from typing import NamedTuple
+from unittest.mock import patch
 
 import click
 
+from tests.inprocess.functions import MACHINE
 from tests.simulation.deployment import deployment
 from tests.simulation.story import plan_of, play
 
@@ -39,7 +41,18 @@ class Bug(NamedTuple):
             function.__code__ = original
 
 
+class WrongArrow(NamedTuple):
+    """In the order machine, an unknown outcome of that state leads elsewhere."""
+
+    state: str
+    to: str
+
+    def planted(self):
+        return patch.dict(deployment().machines[MACHINE]["States"][self.state]["Catch"][-1], Next=self.to)
+
+
 BUGS = {
+    "a reservation in doubt is released although Express has sold it": WrongArrow("ReservarEstoque", "LiberarEstoque"),
     "a gift needs no stock": Bug(
         "handlers.stock.balances:Stock._taking",
         "at_least(line.quantity)",

@@ -91,16 +91,25 @@ def order_that_cannot_be_confirmed(shop, dice, purchase):
     shop.meanwhile(f"fault of {purchase.name}", lambda: _break(shop, dice, purchase, "cesta-confirmar-pedido"))
 
 
-def _break(shop, dice, purchase, function):
-    moment = dice.choice((Moment.THROTTLED, Moment.DIES_BEFORE, Moment.DIES_AFTER))
+@variant("broken steps", per_order=0.15)
+def order_whose_step_works_only_once(shop, dice, purchase):
+    """Of two executions of the order, one then goes on while the other undoes it."""
+    function = dice.choice(("cesta-reservar-estoque", "cesta-reservar-estoque", "cesta-cobrar-pagamento"))
+    shop.meanwhile(f"late fault of {purchase.name}", lambda: _break(shop, dice, purchase, function, spared=1))
+
+
+def _break(shop, dice, purchase, function, spared=0):
+    moment, invocations = dice.choice((Moment.THROTTLED, Moment.DIES_BEFORE, Moment.DIES_AFTER)), {}
 
     def fault(process, name):
         if (process.function, process.about) != (function, purchase.id) or name.startswith(GATEWAY):
             return None
+        if invocations.setdefault(process, len(invocations)) < spared:
+            return None
         purchase.broken = function
         return moment
 
-    shop.tell(f"{function} is broken for {purchase.name}: {moment}")
+    shop.tell(f"{function} is broken for {purchase.name}{' after one run' * spared}: {moment}")
     with _faulty(shop, fault):
         shop.sleep(dice.choice((5 * MINUTE, HOUR)))
 

@@ -175,6 +175,18 @@ def free_order(shop, dice, purchase):
         purchase.discount, purchase.excuse = purchase.goods + purchase.freight, ""
 
 
+@variant("double clicks", per_order=0.4)
+def double_click(shop, dice, purchase):
+    def click_again():
+        shop.sleep(dice.uniform(0, 0.2))
+        # The limit of unpaid orders might refuse one click and not the other.
+        if purchase.method is None or purchase.caller is SYSTEM:
+            shop.tell(f"{purchase.name} is posted twice")
+            _post(shop, purchase)
+
+    shop.meanwhile(f"second click of {purchase.name}", click_again)
+
+
 # --- After the order is placed ---
 
 

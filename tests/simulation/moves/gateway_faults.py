@@ -109,6 +109,11 @@ def let_the_challenge_expire(shop, purchase):
     def hits(request):
         return request.operation == "confirm" and request.order == purchase.id
 
+    if "outages" in shop.features and shop.running.dice.random() < 0.1:
+        # For this order alone, because an hour in which every order waits takes long to simulate.
+        shop.tell(f"for 70 minutes, the gateway answers nothing about {purchase.name}")
+        down = (lambda request: request.order == purchase.id), ANSWERS["503"], shop.now, shop.now + 70 * MINUTE
+        shop.wire.troubles.append(Trouble(purchase.name, "503", *down))
     expired = _refusing(shop, AUTHENTICATION)
     shop.wire.troubles.append(Trouble("one order", "expired challenge", hits, expired, shop.now + HOUR))
 
