@@ -11,6 +11,7 @@ import click
 
 from tests.simulation import counters
 from tests.simulation.deployment import deployment
+from tests.simulation.judge.rules import SELDOM
 from tests.simulation.story import plan_of, play
 from tests.simulation.telling import shrink, tell
 
@@ -99,7 +100,7 @@ def _show(reached):
 
 
 def _missed(reached):
-    return [name for names in counters.names().values() for name in names if not reached[name]]
+    return [name for names in counters.names().values() for name in names if not reached[name] and name not in SELDOM]
 
 
 if __name__ == "__main__":

@@ -56,6 +56,11 @@ def a_capture_that_nobody_heard_of_is_refunded_as_nothing(order, evidence):
     return not order.shown["pago"] and order.shown["cancelamentos"][0]["valorCentavos"] < order.captured
 
 
+@expected(safety.a_person_is_called_only_for_a_reason, seldom=True)
+def giving_up_beside_an_express_run_confirms_a_voided_order(order, evidence):
+    return order.case == "hold_gone" and order.purchase.gave_up and len(order.machines) > 1
+
+
 # --- A gateway that is half down ---
 
 

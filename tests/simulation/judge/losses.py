@@ -20,7 +20,7 @@ def its_time_to_wait_was_over(order, evidence):
 
 @loss("Free orders, the test orders of `cesta doctor`, and executions that began under saga version 1 never wait")
 def its_saga_cannot_wait(order, evidence):
-    return any(", saga 1-" in machine for machine in order.machines) and last_failures(order)
+    return _follows_saga_1(order) and last_failures(order)
 
 
 @loss("When only authorisations fail, up to four orders are cancelled before the breaker opens")
@@ -33,7 +33,9 @@ def the_breaker_was_not_open_yet(order, evidence):
     failing = Counter(one.order for one in confirms if one.failed and since < one.at < ended_at(order) - 60)
     # An order that failed before that answer is not counted, and nor is an attempt whose function crashed.
     earlier = {one.order for one in confirms if one.at <= answered_at + 1}
-    counted = [name for name, times in failing.items() if times > 2 and name not in earlier]
+    # The breaker also hears nothing of orders that could not wait anyway.
+    unheard = {one.purchase.id for one in evidence.orders if _cannot_wait(one, evidence)}
+    counted = [name for name, times in failing.items() if times > 2 and name not in earlier | unheard]
     return len(counted) < _ORDERS_TO_OPEN and not (order.waited and order.purchase.id in earlier)
 
 
@@ -68,6 +70,15 @@ def its_price_changed_twice(order, evidence):
 @loss("A short-lived card token expires")
 def its_token_expired(order, evidence):
     return met(order, "expired token") and order.shown["motivoRecusa"] == "token_vencido"
+
+
+def _follows_saga_1(order):
+    return any(", saga 1-" in machine for machine in order.machines)
+
+
+def _cannot_wait(order, evidence):
+    minutes = evidence.notes.setting("gatewayWaitMinutes", order.purchase.began_at, ended_at(order))
+    return _follows_saga_1(order) or 0 in minutes
 
 
 def met(order, kind):
