@@ -17,6 +17,8 @@ from tests.inprocess.world import START
 
 CALL_SECONDS = 0.01
 """What a call takes on average."""
+MOST_CALLS = 300_000
+"""Of one story. The average has some 3,000."""
 STALL_SECONDS = 3
 FREEZE_SECONDS = 40
 """Longer than most functions may run."""
@@ -61,6 +63,7 @@ class Scheduler:
             while not until.ended:
                 self.now, _, act = heapq.heappop(self._agenda)
                 act()
+                assert len(self.calls) < MOST_CALLS, f"it never gets quiet; the last calls: {self.calls[-10:]}"
         finally:
             for process in list(self.alive):
                 process.discard()

@@ -93,6 +93,7 @@ class _Stream:
         self._cloud = cloud
         self._keys = []
         self._busy = False
+        self._failures = 0  # in a row
         cloud.dynamo.followers[ORDERS].append(self._changed)
 
     def _changed(self, key, old, new):
@@ -103,7 +104,7 @@ class _Stream:
     def _poll(self):
         if self._keys and not self._busy:
             self._busy = True
-            self._cloud.after(self._cloud.dice("stream").uniform(0, 2), self._publish)
+            self._cloud.after(self._cloud.dice("stream").uniform(0, 2) * 2**self._failures, self._publish)
 
     def _publish(self):
         batch = self._keys[:100]
@@ -111,7 +112,7 @@ class _Stream:
         def ended(outcome):
             if outcome.value is not None:
                 del self._keys[: len(batch)]
-            self._busy = False
+            self._busy, self._failures = False, 0 if outcome.value is not None else self._failures + 1
             self._poll()
 
         event = {"Records": [{"dynamodb": {"Keys": {"pedidoId": {"S": key}}}} for key in batch]}
