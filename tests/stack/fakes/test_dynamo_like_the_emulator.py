@@ -43,6 +43,12 @@ class _Recording:
         if name == "transact_write_items":
             self.transactions.append(request)
             return
+        if name == "batch_get_item":
+            # The fake answers it key by key, so that is how it is compared.
+            for table, asked in request["RequestItems"].items():
+                options = {key: value for key, value in asked.items() if key != "Keys"}
+                self.ask("get_item", {"TableName": table, "Key": asked["Keys"][0], **options})
+            return
         texts = {key: value for key, value in request.items() if "Expression" in key and isinstance(value, str)}
         kind = json.dumps([name, request["TableName"], request.get("IndexName"), texts], sort_keys=True)
         known = self.requests.setdefault(kind, [])
