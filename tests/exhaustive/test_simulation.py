@@ -14,6 +14,11 @@ from tests.simulation.deployment import DEFAULTS, EVERYTHING_ON, declared, deplo
 _LAST_FOUND_AT = {
     "a reservation in doubt is released although Express has sold it": 92,
     "a gift needs no stock": 27,
+    "a partial refund ignores the discount": 16,
+    "the warehouse may pack a partly captured order": 16,
+    "the breaker never opens": 22,
+    "a dead Express run is not started again": 37,
+    "a refund that fails later goes unnoticed": 37,
 }
 """Where the longer searches begin, to save time. If a change has shifted the stories, they go on from there."""
 _DIGEST = """

@@ -52,6 +52,8 @@ def main(seed, seconds, orders, stories, complete, find, keep_going, calls):
             stories=1, orders=len(story.evidence[0].orders), calls=len(story.shop.calls), failures=len(failures)
         )
         reached += counters.count(story)
+        del story
+        gc.collect()  # a story is full of cycles, and dozens of dead ones would take half a gigabyte
         spent = time.process_time() - began
         done = max(spent / seconds, total["orders"] / (orders or math.inf), total["stories"] / (stories or math.inf))
         if done >= (_OVERTIME if complete and _missed(reached) else 1):
