@@ -11,6 +11,7 @@ import click
 
 from tests.simulation import counters
 from tests.simulation.deployment import deployment
+from tests.simulation.judge.rules import SELDOM
 from tests.simulation.story import plan_of, play
 from tests.simulation.telling import shrink, tell
 
@@ -51,6 +52,8 @@ def main(seed, seconds, orders, stories, complete, find, keep_going, calls):
             stories=1, orders=len(story.evidence[0].orders), calls=len(story.shop.calls), failures=len(failures)
         )
         reached += counters.count(story)
+        del story
+        gc.collect()  # a story is full of cycles, and dozens of dead ones would take half a gigabyte
         spent = time.process_time() - began
         done = max(spent / seconds, total["orders"] / (orders or math.inf), total["stories"] / (stories or math.inf))
         if done >= (_OVERTIME if complete and _missed(reached) else 1):
@@ -99,7 +102,7 @@ def _show(reached):
 
 
 def _missed(reached):
-    return [name for names in counters.names().values() for name in names if not reached[name]]
+    return [name for names in counters.names().values() for name in names if not reached[name] and name not in SELDOM]
 
 
 if __name__ == "__main__":

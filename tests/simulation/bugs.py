@@ -11,9 +11,11 @@ import textwrap
 import time
 from contextlib import contextmanager
 from typing import NamedTuple
+from unittest.mock import patch
 
 import click
 
+from tests.inprocess.functions import MACHINE
 from tests.simulation.deployment import deployment
 from tests.simulation.story import plan_of, play
 
@@ -39,6 +41,16 @@ class Bug(NamedTuple):
             function.__code__ = original
 
 
+class WrongArrow(NamedTuple):
+    """In the order machine, an unknown outcome of that state leads elsewhere."""
+
+    state: str
+    to: str
+
+    def planted(self):
+        return patch.dict(deployment().machines[MACHINE]["States"][self.state]["Catch"][-1], Next=self.to)
+
+
 BUGS = {
     "a refused refund is asked for at each retry": Bug(
         "handlers.payments.refunds:_refused_since", "last.recorded_at >= since", "False"
@@ -46,6 +58,7 @@ BUGS = {
     "nobody hears of a refund without balance": Bug(
         "handlers.payments.stripe_answers:refund_from", "no_balance=no_balance", "no_balance=False"
     ),
+    "a reservation in doubt is released although Express has sold it": WrongArrow("ReservarEstoque", "LiberarEstoque"),
     "a gift needs no stock": Bug(
         "handlers.stock.balances:Stock._taking",
         "at_least(line.quantity)",
