@@ -14,12 +14,13 @@ from handlers.common.metrics import NAMESPACE, UNITS, Metric, emit
 from handlers.domain import wiring
 from handlers.order.errors import CestaError
 from handlers.order.status import Status
+from handlers.reconciliation.decisions import GATEWAY_SOURCE, THIN_SOURCE
 from handlers.stock.reservations import ReservationState
 from tests.gateway.without_fence import WithoutFence
 from tests.inprocess.cancelling import cancel
-from tests.inprocess.functions import HERE, installed
+from tests.inprocess.functions import CONCILIADOR, HERE, installed
 from tests.inprocess.scene import ORDER, Scene, charge
-from tests.inprocess.world import HOUR, START, Order
+from tests.inprocess.world import DAY, HOUR, START, Order
 from tests.kit.emf import emitted, json_lines
 from tests.world.api.client import BODY, ApiClient, down
 
@@ -97,7 +98,24 @@ def cancellation(scene, _):
     scene.settle(scene.now + HOUR)
 
 
-SCENES: Final = (steps, release, front_door, outage, rounds, cancellation)
+def account(scene, _):
+    """It has no balance, rejects a request, and sends thin events."""
+    HERE.world = scene
+    scene.post(Order())
+    scene.settle(scene.now + HOUR)
+    scene.gateway.no_balance_until = scene.now + 9 * DAY
+    (payment,) = scene.payments(ORDER)
+    scene.gateway.in_the_dashboard("/v1/refunds", f"payment_intent={payment['id']}&amount=500")
+    scene.call(CONCILIADOR, {"source": GATEWAY_SOURCE, "pagamentoId": payment["id"]})
+    scene.now += 4 * DAY
+    scene.reconcile()
+    scene.call(CONCILIADOR, {"source": THIN_SOURCE})
+    scene.order("saved", card="tok-salvo")
+    with suppress(CestaError):
+        scene.step("CobrarPagamento", "saved")
+
+
+SCENES: Final = (account, steps, release, front_door, outage, rounds, cancellation)
 
 
 @pytest.fixture(scope="module")
