@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from dataclasses import replace
 from functools import wraps
 from typing import TYPE_CHECKING, ParamSpec, cast
 
@@ -202,9 +203,10 @@ def _cancel(request: Request, order_id: str, origin: Origin) -> Response:
     content = read_object(http_request.body(request), http_request.header(request, "Content-Type"))
     key = http_request.header(request, "Idempotency-Key")
     queue_url = settings.required(environment.CREATED_QUEUE_URL)
+    asked = parse_cancellation(content, key=key, origin=origin, from_shop=_is_shop(caller))
     answer = cancel(
         order_id,
-        parse_cancellation(content, key=key, origin=origin, from_shop=_is_shop(caller)),
+        replace(asked, warehouse=settings.flag(environment.WAREHOUSE)),
         sales=repositories.sales(),
         send=lambda body: aws.sqs().send_message(QueueUrl=queue_url, MessageBody=body, MessageGroupId=order_id),
         now=host.now,

@@ -99,6 +99,7 @@ channels:
               properties:
                 status: {enum: [CONFIRMADO]}
                 rastreio: {$ref: "#/components/schemas/Rastreio"}
+                rastreios: {$ref: "#/components/schemas/Rastreios"}
       PedidoDespachado:
         summary: The order left the warehouse.
         payload:
@@ -109,6 +110,7 @@ channels:
               properties:
                 status: {enum: [CONFIRMADO]}
                 rastreio: {$ref: "#/components/schemas/Rastreio"}
+                rastreios: {$ref: "#/components/schemas/Rastreios"}
       PedidoEntregue:
         summary: The order was delivered.
         payload:
@@ -119,6 +121,40 @@ channels:
               properties:
                 status: {enum: [CONFIRMADO]}
                 rastreio: {$ref: "#/components/schemas/Rastreio"}
+                rastreios: {$ref: "#/components/schemas/Rastreios"}
+      RastreioAlterado:
+        summary: The warehouse reported a new tracking code, and no new state.
+        payload:
+          allOf: [{$ref: "#/components/schemas/Envelope"}]
+          properties:
+            detail-type: {const: RastreioAlterado}
+            detail:
+              required: [rastreio]
+              properties:
+                status: {enum: [CONFIRMADO]}
+                rastreio: {$ref: "#/components/schemas/Rastreio"}
+                rastreios: {$ref: "#/components/schemas/Rastreios"}
+      PagamentoEstornado:
+        summary: A refund was made, by Cesta or at the gateway. Or one that was announced has failed since.
+        payload:
+          allOf: [{$ref: "#/components/schemas/Envelope"}]
+          properties:
+            detail-type: {const: PagamentoEstornado}
+            detail:
+              required: [estorno, estornadoCentavos]
+              properties:
+                estorno: {$ref: "#/components/schemas/Estorno"}
+                estornadoCentavos: {$ref: "#/components/schemas/EstornadoCentavos"}
+      PagamentoContestado:
+        summary: The customer disputes the payment, or the dispute has changed or ended.
+        payload:
+          allOf: [{$ref: "#/components/schemas/Envelope"}]
+          properties:
+            detail-type: {const: PagamentoContestado}
+            detail:
+              required: [contestacao]
+              properties:
+                contestacao: {$ref: "#/components/schemas/Contestacao"}
       CancelamentoAceito:
         summary: These units are cancelled. Do not ship them.
         payload:
@@ -141,6 +177,7 @@ channels:
               properties:
                 status: {enum: [CONFIRMADO]}
                 cancelamento: {$ref: "#/components/schemas/Cancelamento"}
+                estornadoCentavos: {$ref: "#/components/schemas/EstornadoCentavos"}
       DevolucaoSolicitada:
         summary: The owner wants to return goods. Nothing has moved.
         payload:
@@ -152,6 +189,15 @@ channels:
               properties:
                 status: {enum: [CONFIRMADO]}
                 devolucao: {$ref: "#/components/schemas/Devolucao"}
+      EntregaSuspensa:
+        summary: The payment was reversed before dispatch. Report SEPARANDO again, and stop on 409.
+        payload:
+          allOf: [{$ref: "#/components/schemas/Envelope"}]
+          properties:
+            detail-type: {const: EntregaSuspensa}
+            detail:
+              properties:
+                status: {enum: [CONFIRMADO]}
       EntregaRetomada:
         summary: A person lets an order ship whose payment was reversed. Report SEPARANDO again.
         payload:
@@ -166,6 +212,7 @@ channels:
     description: The SQS queue in the stack output warehouseQueueUrl. A message's body is the whole event.
     messages:
       PedidoPago: {$ref: "#/channels/bus/messages/PedidoPago"}
+      EntregaSuspensa: {$ref: "#/channels/bus/messages/EntregaSuspensa"}
       EntregaRetomada: {$ref: "#/channels/bus/messages/EntregaRetomada"}
       DevolucaoSolicitada: {$ref: "#/channels/bus/messages/DevolucaoSolicitada"}
 operations:
@@ -209,6 +256,8 @@ components:
               quantidade: {type: integer, minimum: 1}
               precoCentavos: {type: integer, minimum: 0}
         valorCentavos: {type: integer, minimum: 0, description: "The total, with freight and discount."}
+        freteCentavos: {type: integer, minimum: 0, description: Absent from events that release 1.0.0 published.}
+        descontoCentavos: {type: integer, minimum: 0, description: Absent from events that release 1.0.0 published.}
         comprador:
           type: string
           pattern: "^[0-9a-f]{16}$"
@@ -222,6 +271,31 @@ components:
     Rastreio:
       type: string
       description: The tracking code, if the warehouse has given one.
+    Rastreios:
+      type: array
+      description: Only if there are several. Every code that was reported, corrected ones too, the oldest first.
+      items: {type: string}
+    Estorno:
+      type: object
+      required: [id, estado, valorCentavos]
+      properties:
+        id: {type: string, description: The same in every event about this refund of this order.}
+        estado: {enum: [CONCLUIDO, FALHOU, PENDENTE], description: Any but CONCLUIDO takes an earlier event back.}
+        valorCentavos: {type: integer, minimum: 1}
+    EstornadoCentavos:
+      type: integer
+      minimum: 0
+      description: All that the gateway has refunded of this order so far, without what is still on its way.
+    Contestacao:
+      type: object
+      required: [estado, valorCentavos]
+      properties:
+        estado:
+          enum: [CONSULTA, ABERTA, DESCONHECIDA, PERDIDA, GANHA, ENCERRADA]
+          description: >-
+            CONSULTA is an inquiry, which takes no money. After GANHA and ENCERRADA the shop has the money. With
+            DESCONHECIDA the gateway does not tell, and the amount may be the whole payment's.
+        valorCentavos: {type: integer, minimum: 0}
     Cancelamento:
       type: object
       required: [numero, itens, valorCentavos]

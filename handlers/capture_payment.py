@@ -13,6 +13,7 @@ from handlers.order.gateway import PaymentState
 from handlers.order.ledger import ChargeState
 from handlers.order.status import Status, StepName
 from handlers.outage.payments import waiting_out_outages
+from handlers.payments.books import record_answer
 from handlers.payments.gateways import unchanged
 from handlers.saga.runtime import step
 from handlers.wiring import payments, repositories
@@ -48,10 +49,10 @@ def capture(order_id: str, *, ledger: PaymentLedger, gateways: Gateways) -> Capt
     payment = gateway.capture(charge.ref(order_id))
     match payment.state:
         case PaymentState.TAKEN:
-            ledger.approve_charge(order_id, payment)
+            record_answer(order_id, payment, ledger, gateway)
             return _in_full(order_id, replace(charge, taken_cents=payment.taken_cents))
         case PaymentState.CANCELLED:
-            ledger.approve_charge(order_id, payment)
+            record_answer(order_id, payment, ledger, gateway)
             raise AutorizacaoVencidaError(order_id)
         case _:
             raise unchanged(order_id, charge, payment, ledger)

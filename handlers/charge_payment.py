@@ -36,10 +36,11 @@ from handlers.order.gateway import (
     SavedCards,
     WaitsForCustomer,
 )
-from handlers.order.ledger import ChargeState, LedgerCharge
+from handlers.order.ledger import NO_PAYMENT, ChargeState, LedgerCharge
 from handlers.order.status import Status, StepName
 from handlers.outage.breaker import Breaker
 from handlers.outage.steps import charge_may_wait, takes_part
+from handlers.payments.books import record_answer
 from handlers.payments.gateways import unchanged
 from handlers.payments.refunds import undo_payment
 from handlers.saga.runtime import step
@@ -57,7 +58,6 @@ if TYPE_CHECKING:
 
 _WANT_THE_MONEY: Final = frozenset({Status.RECEBIDO, Status.CONFIRMADO})
 """An order with another status must not keep an approved charge."""
-_NO_PAYMENT: Final = "nenhum"
 
 
 class Authorisation(TypedDict):
@@ -104,7 +104,7 @@ def _attempt(
 ) -> Authorisation:
     _repeat_refusal(order_id, order)
     if order.amount_cents == 0:
-        return {"transacaoId": _NO_PAYMENT, "valorCentavos": 0, "situacao": "gratuito"}
+        return {"transacaoId": NO_PAYMENT, "valorCentavos": 0, "situacao": "gratuito"}
     charge = order.charge
     if charge is not None and charge.state is ChargeState.APROVADA and order.status in _WANT_THE_MONEY:
         return _authorisation(charge, PaymentState.TAKEN if charge.taken_cents else PaymentState.HELD)
@@ -167,7 +167,7 @@ def _prepare(
     charge = LedgerCharge(
         state=ChargeState.INICIADA,
         gateway=name,
-        payment_id=_NO_PAYMENT,
+        payment_id=NO_PAYMENT,
         amount_cents=order.amount_cents,
         taken_cents=0,
         first_attempt=int(now()),
@@ -236,7 +236,7 @@ def _decide(
 ) -> Authorisation:
     match payment.state:
         case PaymentState.HELD | PaymentState.TAKEN:
-            return _approved(order_id, payment, ledger, gateways, now)
+            return _approved(order_id, payment, ledger, gateways.by_name(order_id, charge.gateway), now)
         case PaymentState.IN_PROGRESS:
             raise ConflitoTransitorioError(order_id, "the charge is still in progress at the gateway; ask again")
         case _ if (rejection := payment.rejection or charge.rejection) is not None:
@@ -272,19 +272,25 @@ def _end(order_id: str, charge: LedgerCharge, refused: Payment, ledger: PaymentL
     raise unchanged(order_id, charge, ended, ledger)
 
 
-def _approved(order_id: str, payment: Payment, ledger: PaymentLedger, gateways: Gateways, now: Clock) -> Authorisation:
+def _approved(
+    order_id: str, payment: Payment, ledger: PaymentLedger, gateway: PaymentGateway, now: Clock
+) -> Authorisation:
     """Return an approved charge if the order still wants it. Otherwise undo it.
 
     The order is read again, because it may have been given up while the gateway was working.
     """
-    recorded = ledger.approve_charge(order_id, payment)
+    if payment.state is PaymentState.HELD:
+        recorded = ledger.approve_unless_given_up(order_id, payment)
+    else:
+        recorded = record_answer(order_id, payment, ledger, gateway)
     current = ledger.read(order_id)
     if current is None or current.charge is None:
         raise _ledger_disagrees(order_id, "approved the charge")
     # If the order is CONFIRMADO, this approval is only late: the money may even be taken already.
     if current.status is Status.CONFIRMADO or (current.status is Status.RECEBIDO and recorded):
         return _authorisation(current.charge, payment.state)
-    gateway = gateways.by_name(order_id, current.charge.gateway)
+    if current.status is Status.RECEBIDO and current.charge.state is ChargeState.INICIADA:
+        raise ConflitoTransitorioError(order_id, "its customer gave up during the authorisation; try again")
     state = undo_payment(
         order_id, current, ledger=ledger, gateway=gateway, now=now, window_seconds=DOUBT_WINDOW_SECONDS
     )

@@ -13,10 +13,12 @@ from handlers.order.errors import (
 )
 from handlers.order.gateway import RefundState
 from handlers.order.status import StepName
+from handlers.payments.books import Statement, record
 from handlers.saga.runtime import step
 from handlers.wiring import payments, repositories
 
 if TYPE_CHECKING:
+    from handlers.order.ledger import LedgerCharge
     from handlers.order.sale import Sale
     from handlers.saga.event import StepEvent
 
@@ -45,10 +47,12 @@ def _record_refunds(sale: Sale) -> None:
     """Whoever closed the case may have refunded in the gateway's dashboard. That must not count as paid twice."""
     if sale.charge is None:
         return
+
+    def ask(charge: LedgerCharge) -> Statement:
+        shown = payments.gateways().by_name(sale.order_id, charge.gateway).refunds(charge.ref(sale.order_id))
+        # A failure that they were not shown would count as paid by hand. The reconciler makes a case of it.
+        return Statement(refunds=tuple(refund for refund in shown if refund.state is not RefundState.FALHOU))
+
     # A person must be able to close the case of a gateway that is gone.
     with suppress(GatewayIndisponivelError, ErroInesperado):
-        gateway = payments.gateways().by_name(sale.order_id, sale.charge.gateway)
-        for refund in set(gateway.refunds(sale.charge.ref(sale.order_id))).difference(sale.refunds):
-            # A failure that they were not shown would count as paid by hand. The reconciler makes a case of it.
-            if refund.state is not RefundState.FALHOU:
-                repositories.ledger().record_refund(sale.order_id, refund)
+        record(sale.order_id, repositories.ledger(), ask)

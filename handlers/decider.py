@@ -17,6 +17,8 @@ from handlers.deciding.calls import clear_calls
 from handlers.deciding.cancellations import SaleDecisionRunner
 from handlers.deciding.run import STEADY_SECONDS, Run
 from handlers.deciding.runner import DecisionRunner
+from handlers.outage.best_effort import best_effort
+from handlers.payments import books
 from handlers.saga.error_mapping import as_cesta_error
 from handlers.wiring import cases, payments, repositories
 
@@ -39,8 +41,10 @@ def handler(event: Mapping[str, object], context: LambdaContext) -> None:
     """The Lambda entry point. The event may name a new decision; what was decided is only ever read from the table."""
     executions = repositories.executions()
     if HINT in event:
-        waits = repositories.waits()
-        deliver_hint(str(event[HINT]), waits=waits, executions=executions, now=host.now, sleep=host.sleep)
+        order_id, waits = str(event[HINT]), repositories.waits()
+        woken = deliver_hint(order_id, waits=waits, executions=executions, now=host.now, sleep=host.sleep)
+        if not woken and waits.late_look(order_id):
+            _look_for_late_money(order_id)
         return
     ends_at = math.ceil(host.now() + context.get_remaining_time_in_millis() / 1000)
     orders = repositories.orders_table()
@@ -61,6 +65,14 @@ def handler(event: Mapping[str, object], context: LambdaContext) -> None:
             return
         host.sleep(max(_PAUSE_SECONDS * time_scale(), _SHORTEST_PAUSE_SECONDS))
     clear_calls(aws.sqs(), required(environment.HUMAN_QUEUE_URL), orders, now=host.now, until=ends_at - 5)
+
+
+def _look_for_late_money(order_id: str) -> None:
+    """A Pix may land after its order was cancelled. If the gateway does not answer, the daily audit finds it."""
+    ledger = repositories.ledger()
+    with best_effort(logger, "look for a late payment"):
+        if (order := ledger.read(order_id)) is not None and order.charge is not None:
+            books.refresh(order_id, ledger, payments.gateways().by_name(order_id, order.charge.gateway), undecided=True)
 
 
 def _log_failure(about: str, error: Exception) -> None:

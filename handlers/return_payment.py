@@ -67,8 +67,12 @@ def _at_the_gateway(event: StepEvent, sale: Sale, charge: LedgerCharge, *, keep_
             is_retry=event.attempt > 0,
         )
     except ErroInesperado:
-        if not (sale_of(event, repositories.sales()).charge or charge).disputed_cents:
+        sale = sale_of(event, repositories.sales())
+        if (dispute := (sale.charge or charge).dispute) is None or not dispute.stands:
             raise
+    if dispute.is_known and not sale.owed_cents:
+        # The bank has given the customer enough. Should the shop win the dispute, the reconciler opens a case.
+        return MoneyState.NOTHING
     raise EstornoManualError(
         sale.order_id, "the charge is disputed, and a refund would pay twice: answer the dispute, then close the case"
     )

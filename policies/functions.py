@@ -34,7 +34,14 @@ _MARK: Final = "lista pendenteDesde"
 """What marking an order that waits for the gateway writes, or sets conditions on."""
 _LANE: Final = "expresso expressoEm"
 """Whether an order may take the Express lane, and when it did."""
-_TO_RELEASE: Final = "pedidoId status itens valorCentavos cobranca pendenteDesde migradoEm eventos pagoEm"
+_BOOKS: Final = (
+    "pedidoId status itens valorCentavos cobranca estornos cancelamentos devolucoes pagoEm entrega pendenteDesde lista "
+    "esperaDesde causa eventos"
+)
+"""What tells whether a refund or a dispute is news, and whether it holds the order."""
+_NEWS: Final = "pedidoId cobranca estornos atualizadoEm eventos verificarEm"
+"""What recording one writes."""
+_TO_RELEASE: Final = f"{_BOOKS} migradoEm"
 """What tells whether settling an order makes it paid."""
 _RELEASE: Final = "pagoEm eventos entrega"
 """What announces a paid order, and releases it to the warehouse."""
@@ -53,7 +60,7 @@ def api(stack: Stack) -> Grants:
         _read_order(
             stack,
             f"{_POSTED} desistiuEm acao atualizadoEm pendenteDesde lista motivo detalhe cobranca estornos entrega",
-            _LANE,
+            f"{_LANE} migradoEm",
             _SALE,
         ),
         allow(
@@ -67,17 +74,12 @@ def api(stack: Stack) -> Grants:
         ),
         # Another card token for an order that was not charged yet, and a customer who gives up.
         _write_order(stack, "pedidoId status cobranca cartaoToken clienteGateway desistiuEm"),
+        # Cancellations, and the warehouse's reports.
         allow(
             "Cancel",
             ["dynamodb:UpdateItem"],
             [stack.table("pedidos")],
-            when=writing(f"{_CANCELLING} cobranca entrega devolucoes".split()),
-        ),
-        allow(
-            "ReportShipment",
-            ["dynamodb:UpdateItem"],
-            [stack.table("pedidos")],
-            when=writing(["pedidoId", "entrega", "eventos"]),
+            when=writing(f"{_CANCELLING} {_CASE} cobranca entrega devolucoes".split()),
         ),
         allow("ReadQuota", ["dynamodb:GetItem"], [stack.table("cotas")], when=reading(["cota", "pedidos"])),
         _use_quota(stack, "pedidos"),
@@ -148,7 +150,8 @@ def decider(stack: Stack) -> Grants:
             stack,
             f"pedidoId acerto espera {_CASE} {_RELEASE}",
             _CANCELLING,
-            "cobranca entrega estoqueManual estornoManual responsavel justificativa resolucao decididoEm",
+            _NEWS,
+            "entrega estoqueManual estornoManual responsavel justificativa resolucao decididoEm",
         ),
         _describe_executions(stack),
         # Step Functions takes no resource here: whoever has a case's task token may answer it.
@@ -161,14 +164,15 @@ def decider(stack: Stack) -> Grants:
         _read_reservation(stack),
         _end_reservation(stack, "pedidoId estado ativaDesde expiraEm"),
         _move_stock(stack, "sku saldo"),
-        # To see whether the gateway is back.
+        # To see whether the gateway is back, or a Pix has landed late.
         *_credentials(stack, "consulta"),
     )
 
 
 def publisher(stack: Stack) -> Grants:
     """Takes events from the orders' outboxes to the bus. It reads no token, error text or person's note."""
-    read = "pedidoId eventos publicados itens valorCentavos comprador status motivo atualizadoEm migradoEm"
+    read = "pedidoId eventos publicados comprador status motivo atualizadoEm migradoEm"
+    read += " itens valorCentavos freteCentavos descontoCentavos"
     return (
         *stream_reader(stack, "pedidos"),
         # GetItem for the keys that a throttled batch leaves out.
@@ -209,9 +213,10 @@ def charge_payment(stack: Stack) -> Grants:
             stack,
             "pedidoId status valorCentavos cartaoToken clienteGateway cobranca estornos "
             "meio urlRetorno pagarAte desistiuEm espera",
+            _BOOKS,
         ),
         _write_order(
-            stack, f"{_LEDGER} cartaoToken {_MARK} acao pagarAte desistiuEm espera tokenDaEspera eventos", "cancelando"
+            stack, f"{_LEDGER} cartaoToken {_MARK} acao pagarAte desistiuEm espera tokenDaEspera", _NEWS, "cancelando"
         ),
         _use_quota(stack, "usadas"),
         *_breaker(stack, "pedidos mudouEm zeradoEm vezDeQuemEspera vezDeQuemChega"),
@@ -230,8 +235,8 @@ def confirm_order(stack: Stack) -> Grants:
 def capture_payment(stack: Stack) -> Grants:
     """Takes the money of a confirmed order. It has the credential for charges, and no card to charge."""
     return (
-        _read_order(stack, "pedidoId status valorCentavos cobranca estornos decididoEm"),
-        _write_order(stack, f"pedidoId cobranca atualizadoEm {_MARK}", "cancelando"),
+        _read_order(stack, _BOOKS, "decididoEm"),
+        _write_order(stack, _NEWS, _MARK, "cancelando"),
         # A look-up tells an outage from trouble with one payment.
         *_credentials(stack, "cobranca", "consulta"),
     )
@@ -242,15 +247,15 @@ def settle_reservation(stack: Stack) -> Grants:
     return (
         _end_reservation(stack, "pedidoId estado ativaDesde"),
         _read_order(stack, _TO_RELEASE),
-        _write_order(stack, f"pedidoId status pendenteDesde {_CASE} {_RELEASE}", "causa"),
+        _write_order(stack, f"pedidoId status pendenteDesde {_CASE} {_RELEASE}", "causa cobranca verificarEm"),
     )
 
 
 def refund_payment(stack: Stack) -> Grants:
     """Gives money back. It cannot charge: it has neither the card token nor the credential."""
     return (
-        _read_order(stack, "pedidoId status cobranca estornos decididoEm"),
-        _write_order(stack, f"{_LEDGER} {_SECRETS} {_MARK} eventos", "cancelando"),
+        _read_order(stack, _BOOKS, "decididoEm"),
+        _write_order(stack, f"{_LEDGER} {_SECRETS} {_MARK}", _NEWS, "cancelando"),
         *_credentials(stack, "estorno", "consulta"),
     )
 
@@ -277,8 +282,8 @@ def return_stock(stack: Stack) -> Grants:
 def return_payment(stack: Stack) -> Grants:
     """Refunds a cancellation. It can neither charge nor accept a cancellation."""
     return (
-        _read_order(stack, _SALE, "decididoEm"),
-        _write_order(stack, _LEDGER, _MARK, "cancelando"),
+        _read_order(stack, _SALE, _BOOKS, "decididoEm"),
+        _write_order(stack, _LEDGER, _NEWS, _MARK, "cancelando"),
         *_credentials(stack, "estorno", "consulta"),
     )
 
@@ -286,7 +291,7 @@ def return_payment(stack: Stack) -> Grants:
 def conclude_cancellation(stack: Stack) -> Grants:
     """Ends a cancellation. It looks for refunds that a person made in the gateway's dashboard."""
     return (
-        _read_order(stack, _SALE),
+        _read_order(stack, _SALE, _BOOKS),
         _write_order(stack, _CANCELLING, _CASE, _LEDGER, "estornoManual"),
         *_credentials(stack, "consulta"),
     )

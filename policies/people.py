@@ -162,7 +162,7 @@ def operator(stack: Stack) -> PolicyDocument:
 
 
 def goods(stack: Stack) -> PolicyDocument:
-    """Runs `cesta stock`: takes goods in, sets prices and adjusts stock. It sees reservations, but no order."""
+    """Runs `cesta stock`: takes goods in, sets prices and adjusts stock. Of orders it sees only what holds stock."""
     table, movements = [stack.table("estoque")], [stack.table("movimentos")]
     reservation = ("pedidoId", "estado", "unidades")
     return document(
@@ -174,7 +174,25 @@ def goods(stack: Stack) -> PolicyDocument:
             [f"{stack.table('reservas')}/index/ativas"],
             when=reading((*reservation, "ativaDesde")),
         ),
-        allow("ReadReservation", ["dynamodb:GetItem"], [stack.table("reservas")], when=reading(reservation)),
+        allow(
+            "ReadReservation",
+            ["dynamodb:GetItem"],
+            [stack.table("reservas")],
+            when=reading((*reservation, "cancelamento")),
+        ),
+        # A count must know the cancellations whose units are on the shelf, and not yet back on sale.
+        allow(
+            "FindCancelling",
+            ["dynamodb:Query"],
+            [f"{stack.table('pedidos')}/index/verificacoes"],
+            when=reading(("pedidoId", "status", "verificarEm")),
+        ),
+        allow(
+            "ReadCancelling",
+            ["dynamodb:GetItem"],
+            [stack.table("pedidos")],
+            when=reading_by_key("pedidoId", ("pedidoId", "cancelamentos", "cancelando", "estoqueManual")),
+        ),
         allow("Movements", ["dynamodb:GetItem", "dynamodb:PutItem"], movements),
         allow(
             "ArchiveReceipt",

@@ -49,7 +49,9 @@ def count_unpaid(order_id: str, owner: str, orders: Orders, now: Clock) -> None:
 
 def pass_on_hint(order: OrderSummary, *, give_up: bool) -> None:
     """Have the order look at its payment. Only the decider may answer a task token."""
-    if order.status is not Status.RECEBIDO:
+    unpaid = order.charge is not None and not order.charge.taken_cents
+    may_land_late = order.method is Method.PIX and unpaid and not give_up
+    if order.status is not Status.RECEBIDO and not may_land_late:
         return
     if give_up:
         repositories.waits().give_up(order.order_id)

@@ -10,17 +10,16 @@ from handlers.order.errors import (
     PrecoDivergenteError,
     SkuInexistenteError,
 )
-from handlers.order.gateway import AMOUNT_TOO_LARGE, AMOUNT_TOO_SMALL, Method, RefundState, Refusal, Rejection
-from handlers.order.ledger import ChargeState, returned_cents
+from handlers.order.gateway import AMOUNT_TOO_LARGE, AMOUNT_TOO_SMALL, DisputeState, Method, Refusal, Rejection
+from handlers.order.ledger import ChargeState, refunded_cents, returned_cents
 from handlers.order.shipment import ShipmentState
 from handlers.order.status import ENDED_WITHOUT_A_SALE, CustomerStage, Status
 from handlers.order.waiting import Wait
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Iterator, Mapping
 
     from handlers.order.orders import OrderSummary
-    from handlers.order.sale import Sale
 
 _BY_STAGE: Final[Mapping[CustomerStage, str]] = {
     CustomerStage.RECEBIDO: "Pedido recebido; estamos reservando o produto.",
@@ -31,10 +30,23 @@ _BY_STAGE: Final[Mapping[CustomerStage, str]] = {
     CustomerStage.UNDER_REVIEW: "O pedido está em análise pela nossa equipe; não é preciso fazer nada.",
 }
 
-_BY_SHIPMENT: Final[Mapping[ShipmentState, str]] = {
+_BY_SHIPMENT: Final[Mapping[ShipmentState | None, str]] = {
     ShipmentState.PACKING: "Pedido confirmado; estamos separando os produtos.",
     ShipmentState.DISPATCHED: "Pedido despachado.",
     ShipmentState.DELIVERED: "Pedido entregue.",
+}
+
+_THE_REST: Final[Mapping[ShipmentState | None, str]] = {
+    ShipmentState.PACKING: "Estamos separando o restante.",
+    ShipmentState.DISPATCHED: "O restante foi despachado.",
+    ShipmentState.DELIVERED: "O restante foi entregue.",
+}
+_RETURNING: Final = "Devolução solicitada; o estorno é feito quando os itens voltarem à loja."
+_REST_RETURNING: Final = "Aguardamos a devolução dos outros itens; o estorno deles é feito quando voltarem à loja."
+_DISPUTED: Final = "O pagamento foi contestado no banco."
+_BY_DISPUTE: Final[Mapping[DisputeState, str]] = {
+    DisputeState.LOST: "O pagamento foi contestado, e o banco devolveu o valor contestado.",
+    **dict.fromkeys((DisputeState.WON, DisputeState.CLOSED), "A contestação do pagamento foi encerrada pelo banco."),
 }
 
 _NOT_RESERVED: Final[Mapping[str, str]] = {
@@ -100,6 +112,7 @@ def order_view(summary: OrderSummary, link: str) -> dict[str, object]:
         **receipt(summary.order_id, summary.status, link),
         "etapa": summary.state.stage,
         "pago": summary.paid,
+        "podeEnviar": summary.state.may_ship,
         "pagoCentavos": summary.charge.taken_cents if summary.charge is not None else 0,
         **_after_the_sale(summary),
         "mensagem": message(summary),
@@ -115,53 +128,66 @@ def order_view(summary: OrderSummary, link: str) -> dict[str, object]:
 
 def message(summary: OrderSummary) -> str:
     """A sentence or two for the customer. It never says more about money than the ledger knows."""
+    dispute = summary.charge and summary.charge.dispute
+    return f"{_situation(summary)} {_BY_DISPUTE.get(dispute.state, _DISPUTED) if dispute else ''}".strip()
+
+
+def _situation(summary: OrderSummary) -> str:
     if summary.status is Status.FALHOU_SEM_RESERVA:
         return _NOT_RESERVED.get(summary.reason or "", _NOT_CHARGED)
     if summary.status is Status.FALHOU_COMPENSADO:
         return _unpaid(summary) or _undone(summary)
     if summary.status is Status.RESOLVIDO_MANUALMENTE:
         return "Pedido encerrado pela nossa equipe de atendimento."
-    if summary.status is Status.CONFIRMADO and (summary.sale is not None or returned_cents(summary.refunds)):
-        return f"{_cancelled(summary.sale)} {_refund(summary)}".strip()
+    if summary.status is Status.CONFIRMADO:
+        return " ".join(filter(None, (*_goods(summary), _refund(summary))))
     state = summary.state
     stage = state.stage
     if stage is CustomerStage.UNDOING and summary.charge is not None and summary.charge.refusal is not None:
         return _REFUSING
-    if state.waits_for is Wait.PERSON and state.unpaid_cents:
-        return _UNPAID
     if stage in (CustomerStage.RECEBIDO, CustomerStage.CHARGING) and (state.gave_up or state.waits_for is Wait.GATEWAY):
         return _GIVING_UP if state.gave_up else _WAITS_FOR_GATEWAY
-    if summary.shipment is not None and summary.shipment.state in _BY_SHIPMENT:
-        return _BY_SHIPMENT[summary.shipment.state]
     return _TO_DO[summary.method] if stage is CustomerStage.AWAITING_PAYMENT else _BY_STAGE[stage]
 
 
 def _after_the_sale(summary: OrderSummary) -> dict[str, object]:
     sale = summary.sale
-    fields: dict[str, object] = {"estornadoCentavos": _refunded(summary), "cancelamentos": []}
+    fields: dict[str, object] = {"estornadoCentavos": refunded_cents(summary.refunds), "cancelamentos": []}
     if sale is not None:
         fields["cancelamentos"] = [
             {**one.as_json(), "estado": summary.state.progress_of(one)} for one in sale.cancellations
         ]
         if sale.returns:
             fields["devolucao"] = sale.returns[-1].as_json()
+            fields["itensADevolver"] = [line.as_json() for line in sale.awaited]
+    if summary.charge is not None and summary.charge.dispute is not None:
+        fields["contestacao"] = summary.charge.dispute.as_json()
     return fields
 
 
-def _refunded(summary: OrderSummary) -> int:
-    return sum(refund.amount_cents for refund in summary.refunds if refund.state is RefundState.CONCLUIDO)
-
-
-def _cancelled(sale: Sale | None) -> str:
-    if sale is None:
-        return _BY_STAGE[CustomerStage.CONFIRMADO]
-    if sale.awaits_return:
-        return "Devolução solicitada; o estorno é feito quando os itens voltarem à loja."
-    return "Parte do pedido foi cancelada." if sale.remaining else "Pedido cancelado."
+def _goods(summary: OrderSummary) -> Iterator[str]:
+    """What became of a confirmed order's goods."""
+    state, sale = summary.state, summary.state.sale
+    if not sale.remaining:
+        yield "Pedido cancelado."
+        return
+    if sale.cancellations:
+        yield "Parte do pedido foi cancelada."
+    if state.held:
+        yield _BY_STAGE[CustomerStage.UNDER_REVIEW]
+    elif state.waits_for is Wait.PERSON and state.unpaid_cents:
+        yield _UNPAID
+    elif sale.cancellations:
+        yield _THE_REST.get(sale.shipment_state, "")
+    else:
+        yield _BY_SHIPMENT.get(sale.shipment_state, _BY_STAGE[CustomerStage.CONFIRMADO])
+    if sale.awaited:
+        partly_back = sale.cancellations and sale.cancellations[-1].accepted_at > sale.returns[-1].requested_at
+        yield _REST_RETURNING if partly_back else _RETURNING
 
 
 def _refund(summary: OrderSummary) -> str:
-    sale, done = summary.sale, _refunded(summary)
+    sale, done = summary.sale, refunded_cents(summary.refunds)
     if sale is not None and sale.owed_cents and summary.state.sale_cause:
         return "O estorno está com a nossa equipe; não é preciso fazer nada."
     if (sale is not None and sale.owed_cents) or returned_cents(summary.refunds) > done:
@@ -172,6 +198,8 @@ def _refund(summary: OrderSummary) -> str:
 def _unpaid(summary: OrderSummary) -> str | None:
     """The ends that only an order has whose customer had a say."""
     charge = summary.charge
+    if charge is not None and charge.state is ChargeState.APROVADA:  # it was paid after all
+        return None
     if summary.reason == PagamentoExpiradoError.__name__:
         why = " a seu pedido" if summary.state.gave_up else ": o pagamento não foi feito dentro do prazo"
         return f"Pedido cancelado{why}. Nada foi cobrado."
@@ -201,8 +229,10 @@ def _undone(summary: OrderSummary) -> str:
             return _IN_DOUBT
         case ChargeState.APROVADA:
             # Some refunds take days, and some fail on the way.
-            if _refunded(summary) >= charge.taken_cents > 0:
+            if refunded_cents(summary.refunds) >= charge.taken_cents > 0:
                 return "Pedido cancelado. O valor cobrado foi devolvido."
+            if charge.disputed_cents:
+                return "Pedido cancelado."
             return "Pedido cancelado. O estorno do valor está em andamento."
 
 

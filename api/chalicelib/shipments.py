@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from handlers.common.cards import has_card, has_token
@@ -22,10 +23,12 @@ from .problems import (
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from handlers.order.basket import Lines
+    from handlers.order.state import OrderState
     from handlers.warehouse.shipments import Shipments
 
 _TRACKING_CODE: Final = re.compile(r"[A-Za-z0-9][A-Za-z0-9 ._/-]{0,63}")
+MOST_TRACKING_CODES: Final = 20
+"""Of one order. Each event repeats them all, and a row ends at 400 KB."""
 _STATES: Final = (ShipmentState.RELEASED, *REPORTED)
 
 
@@ -57,28 +60,43 @@ def parse_report(content: Mapping[str, object]) -> Report:
 
 def record_report(order_id: str, report: Report, shipments: Shipments) -> dict[str, object]:
     """Record the report, unless the shipment is that far already. Returns the answer's body."""
-    # It ends: states only go forward. The answer is read after the write, so it has the lines that are to be packed.
-    lines, shipment = _released(order_id, shipments)
-    while _STATES.index(shipment.state) < _STATES.index(report.state):
-        if shipment.state is ShipmentState.RELEASED and report.state is not ShipmentState.PACKING:
+    # It ends: states only go forward, and codes are only added. The answer is read after the write, so it has the lines
+    # that are to be packed.
+    while True:
+        order, shipment = _released(order_id, shipments)
+        if order.held and not order.held_at:
+            shipments.hold(order)
+            continue
+        # A dispatch is recorded even during a hold: the goods have left.
+        if order.held and report.state is ShipmentState.PACKING:
+            raise NotReleasedError
+        if shipment.state is ShipmentState.RELEASED and report.state is not ShipmentState.PACKING and not order.held:
             raise PackingSkippedError
-        shipments.advance(order_id, shipment, report.state, report.tracking_code)
-        lines, shipment = _released(order_id, shipments)
-    # A late report may bring a missing code, but never replaces a newer one.
-    may_track = shipment.state is report.state or shipment.tracking_code is None
-    if report.tracking_code and report.tracking_code != shipment.tracking_code and may_track:
-        shipments.track(order_id, shipment, report.tracking_code)
-        lines, shipment = _released(order_id, shipments)
-    return {**shipment.as_json(), "itens": [line.as_json() for line in lines]}
+        reported = _with(shipment, report)
+        if reported == shipment:
+            return {**shipment.as_json(), "itens": [line.as_json() for line in order.sale.remaining]}
+        shipments.advance(order, shipment, reported)
 
 
-def _released(order_id: str, shipments: Shipments) -> tuple[Lines, Shipment]:
+def _with(shipment: Shipment, report: Report) -> Shipment:
+    """A code that was reported before changes nothing. A new one in a late report is kept, but replaces no other."""
+    state, code = max(shipment.state, report.state, key=_STATES.index), report.tracking_code
+    if code is None or code in shipment.tracking_codes:
+        return replace(shipment, state=state)
+    if len(shipment.tracking_codes) >= MOST_TRACKING_CODES:
+        expected = f"o pedido já tem {MOST_TRACKING_CODES} códigos de rastreio; envie o estado sem rastreio"
+        raise InvalidFieldsError([FieldError("rastreio", expected)])
+    current = code if state is report.state else shipment.tracking_code or code
+    return replace(shipment, state=state, tracking_code=current, tracking_codes=(*shipment.tracking_codes, code))
+
+
+def _released(order_id: str, shipments: Shipments) -> tuple[OrderState, Shipment]:
     order = shipments.read(order_id)
     if order is None:
         raise OrderNotFoundError
-    sale = order.sale
-    if sale.shipment_state is ShipmentState.CANCELLED:
-        raise ShipmentCancelledError
-    if sale.shipment is None or not order.may_ship:
+    shipment = order.sale.shipment
+    if shipment is None:
         raise NotReleasedError
-    return sale.remaining, sale.shipment
+    if shipment.state is ShipmentState.CANCELLED:
+        raise ShipmentCancelledError
+    return order, shipment

@@ -58,6 +58,7 @@ class CancelRequest:
     restock: bool = False
     by: str = ""
     why: str = ""
+    warehouse: bool = True  # whether one reports today. If none does, a LIBERADA order may have left long ago
 
     @property
     def hashes(self) -> tuple[str, str]:
@@ -89,15 +90,16 @@ def return_request(sale: Sale, request: CancelRequest, now: float) -> ReturnRequ
 
 def cancellation(sale: Sale, request: CancelRequest, now: float) -> Cancellation:
     """The cancellation that the request would be."""
-    lines, origin, state = _lines(sale, request), request.origin, sale.shipment_state
+    lines, origin = _lines(sale, request), request.origin
+    unpacked = request.warehouse and sale.shipment_state is ShipmentState.RELEASED
     order, amount, restock = OrderState(sale.item), sale.amount_for(lines), request.restock
     if origin is Origin.SUPPORT and sale.charge is not None and order.unpaid_cents and order.is_case:
         if lines != sale.remaining:
             raise NotCancellableError(Obstacle.WHOLE_ONLY)
         amount, restock = sale.charge.taken_cents, True
-    elif obstacle := _obstacle(sale, origin):
+    elif obstacle := _obstacle(sale, origin, unpacked=unpacked):
         raise NotCancellableError(obstacle)
-    elif state is ShipmentState.RELEASED and origin is not Origin.WAREHOUSE:
+    elif (unpacked or order.awaits_release) and origin is not Origin.WAREHOUSE:
         restock = True
     if lines != sale.remaining and _is_full(sale):
         raise NotCancellableError(Obstacle.TOO_MANY)
@@ -116,23 +118,23 @@ def _lines(sale: Sale, request: CancelRequest) -> tuple[OrderLine, ...]:
     return tuple(replace(line, quantity=units[line.sku]) for line in sale.remaining if line.sku in units)
 
 
-def _obstacle(sale: Sale, origin: Origin) -> Obstacle | None:
+def _obstacle(sale: Sale, origin: Origin, *, unpacked: bool) -> Obstacle | None:
     order, state = OrderState(sale.item), sale.shipment_state
     if not order.saga_ended or sale.running or order.sale_cause not in {None, SaleCause.REVERSED}:
         return Obstacle.BUSY
     if origin is Origin.SUPPORT:
-        return Obstacle.PACKING if state is ShipmentState.PACKING else None
+        return Obstacle.PACKING if state is ShipmentState.PACKING and not order.held else None
     if origin is Origin.WAREHOUSE:
-        return Obstacle.NOTHING_LEFT if state is None else Obstacle.BUSY if order.sale_cause else None
-    known = state is ShipmentState.RELEASED or (origin is Origin.SHOP and row.PAID_AT in sale.item)
-    if not known or state is ShipmentState.PACKING or order.sale_cause or _needs_support(sale):
+        return Obstacle.NOTHING_LEFT if state is None and not order.held else None
+    known = unpacked or (origin is Origin.SHOP and row.PAID_AT in sale.item)
+    if not known or state is ShipmentState.PACKING or order.sale_cause or order.held or _needs_support(sale):
         return Obstacle.ASK_THE_SHOP
     return None
 
 
 def _needs_support(sale: Sale) -> bool:
     charge = sale.charge
-    return len(sale.cancellations) >= MOST_BY_OWNER or bool(charge and (charge.disputed_cents or charge.waived))
+    return len(sale.cancellations) >= MOST_BY_OWNER or "dispute" in sale.reversals or bool(charge and charge.waived)
 
 
 def _is_full(sale: Sale) -> bool:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Final
 
 from handlers.common.clock import Clock, iso
@@ -10,9 +11,11 @@ from handlers.common.expressions import Attribute, Change, Stored, item_of
 from handlers.common.table import Item, Table, submaps
 from handlers.order import row
 from handlers.order.cases import SaleCause
+from handlers.order.ledger import refunded_cents
 from handlers.order.outbox import EventType, entry
+from handlers.order.paid import RELEASE_ATTRIBUTES, announcement_of
 from handlers.order.sale import Cancellation, ReturnRequest, Sale, sale_from
-from handlers.order.shipment import ShipmentState
+from handlers.order.shipment import UNDISPATCHED, ShipmentState
 from handlers.order.state import OrderState, attributes_for
 from handlers.order.status import Status
 
@@ -23,8 +26,8 @@ if TYPE_CHECKING:
 
 
 SALE_ATTRIBUTES: Final = attributes_for(
-    *(OrderState.sale, OrderState.status, OrderState.saga_ended, OrderState.payment_reversed),
-    *(row.DISCOUNT, row.FAULTS, row.PAID_AT, row.CANCELLING, row.STOCK_BY_HAND, row.REFUND_BY_HAND),
+    *(OrderState.saga_ended, OrderState.held),
+    *(row.DISCOUNT, row.FAULTS, row.CANCELLING, row.STOCK_BY_HAND, row.REFUND_BY_HAND),
 )
 """What `Sales.read` reads."""
 
@@ -50,8 +53,7 @@ class Sales:
             row.CHECK_AT.set(now),
             self._event(EventType.CANCELLATION_ACCEPTED, cancelamento=cancellation.as_json()),
         ]
-        undispatched = sale.shipment_state in {ShipmentState.RELEASED, ShipmentState.PACKING}
-        if undispatched and tuple(cancellation.lines) == sale.remaining:
+        if sale.shipment_state in UNDISPATCHED and tuple(cancellation.lines) == sale.remaining:
             changes.append(row.Shipment.STATE.set(ShipmentState.CANCELLED))
         if sale.charge is not None and sale.charge.unpaid_cents:
             # The order saga then ends without capturing, and without calling the order paid.
@@ -72,12 +74,21 @@ class Sales:
         last, now = sale.cancellations[-1], iso(self._now())
         *before, stored = submaps(sale.item, row.CANCELLATIONS)
         by_hand = last.by_hand_cents + (sale.owed_cents if sale.by_hand(row.REFUND_BY_HAND) else 0)
-        ended = item_of({row.Cancellation.CONCLUDED_AT: last.concluded_at or now, row.Cancellation.BY_HAND: by_hand})
+        if sale.charge is not None and sale.charge.abandoned:
+            # It looked unpaid when it was cancelled. The void has shown what was captured.
+            last = replace(last, amount_cents=sale.charge.taken_cents)
+        one = row.Cancellation
+        ended = item_of(
+            {one.CONCLUDED_AT: last.concluded_at or now, one.BY_HAND: by_hand, one.AMOUNT: last.amount_cents}
+        )
+        done = self._event(
+            EventType.CANCELLATION_DONE, cancelamento=last.as_json(), estornadoCentavos=refunded_cents(sale.refunds)
+        )
         return self._write(
             sale,
             row.CANCELLATIONS.set(Stored({"L": [{"M": one} for one in (*before, {**stored, **ended})]})),
             row.CHECK_AT.set(now),
-            *([] if last.concluded_at else [self._event(EventType.CANCELLATION_DONE, cancelamento=last.as_json())]),
+            *([] if last.concluded_at else [done]),
             *(*row.LEAVE_LIST, row.CANCELLING.remove(), row.REFUND_BY_HAND.remove()),
             unchanged=(row.CANCELLATIONS, row.CANCELLING, row.ASKED_AT),
         )
@@ -89,9 +100,16 @@ class Sales:
         return self._write(sale, *changes, *([by_hand.set(str(number))] if by_hand else []))
 
     def ship_anyway(self, sale: Sale, answer: Mapping[str, Any]) -> bool:
-        """Close the case of a reversed payment. The warehouse was told not to pack, so it hears of the order again."""
-        kept, event = row.Shipment.KEPT_AT.set(iso(self._now())), self._event(EventType.SHIPMENT_RESUMED)
-        return self._write(sale, *self._decided(answer), kept, event, *row.LEAVE_LIST)
+        """Close the case of a reversed payment, and end its hold. The warehouse hears of the order, or of it again."""
+        now, state = iso(self._now()), OrderState(self._table.read(sale.order_id, RELEASE_ATTRIBUTES) or sale.item)
+        changes, events = announcement_of(state, now) if state.awaits_release else ([], [])
+        changes += row.Charge.HELD_AT.remove(), row.Charge.KEPT_AT.set(now)
+        if sale.shipment_state in UNDISPATCHED:
+            changes.append(row.Shipment.KEPT_AT.set(now))
+            events.append(entry(EventType.SHIPMENT_RESUMED, Status.CONFIRMADO, now))
+        changes += [row.EVENTS.append(*events)] if events else []
+        unchanged = row.ASKED_AT, row.SHIPMENT
+        return self._write(sale, *self._decided(answer), *changes, *row.LEAVE_LIST, unchanged=unchanged)
 
     def leave_list(self, sale: Sale) -> bool:
         """Take an order whose case was answered off the list."""

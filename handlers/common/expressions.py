@@ -135,8 +135,8 @@ class Attribute(str):
             return Change("SET", "{} = {} + {}", (self, self, amount))
         return Change("SET", "{} = if_not_exists({}, {}) + {}", (self, self, start, amount))
 
-    def append(self, entry: AttributeValueTypeDef) -> Change:
-        operands = (self, self, Stored({"L": []}), Stored({"L": [entry]}))
+    def append(self, *entries: AttributeValueTypeDef) -> Change:
+        operands = (self, self, Stored({"L": []}), Stored({"L": [*entries]}))
         return Change("SET", "{} = list_append(if_not_exists({}, {}), {})", operands)
 
     def remove(self) -> Change:

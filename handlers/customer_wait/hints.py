@@ -22,15 +22,16 @@ _POLL_SECONDS: Final = 0.5
 
 def deliver_hint(
     order_id: str, *, waits: Waits, executions: Executions, now: Clock, sleep: Callable[[float], object]
-) -> None:
-    """Wait until the order may be woken and has a task token. Failing that, its next tick finds the hint."""
+) -> bool:
+    """Wake the order once it may be woken and has a task token. If not, False: its next tick finds the hint."""
     if not waits.hint(order_id):
-        return
+        return False
     ends_at, tried = now() + HINT_SECONDS, None
     while now() < ends_at and (looks := waits.read(order_id, with_token=True)) is not None and looks.hinted:
         early = looks.last + HINT_GAP_SECONDS * time_scale() - now()
         if early <= 0 and looks.token is not None and looks.token != tried:
             if executions.answer(looks.token, "{}"):
-                return
+                return True
             tried = looks.token
         sleep(max(early, _POLL_SECONDS))
+    return False

@@ -12,6 +12,7 @@ from handlers.common.clock import from_iso, iso
 from handlers.common.table import Table, has, integer, optional_text, text
 from handlers.order import row
 from handlers.order.gateway import Method
+from handlers.order.ledger import ChargeState
 from handlers.order.outbox import EventType, entry
 from handlers.order.status import Status
 from handlers.order.waiting import CUSTOMER_LIST
@@ -25,6 +26,8 @@ if TYPE_CHECKING:
 
 HINT_SECONDS: Final = 12
 """How long whoever wrote a hint tries to deliver it. Further hints meanwhile need nothing of their own."""
+_MOST_HINTS: Final = 50
+"""After so many, a Pix that lands late is left to the daily audit: hints must not use up the gateway's rate limit."""
 _OPEN: Final = row.STATUS.equals(Status.RECEBIDO)
 _WANTED: Final = _OPEN & row.GAVE_UP_AT.absent
 _NEXT_KEY: Final = row.Charge.KEY.add(1)
@@ -98,6 +101,11 @@ class Waits:
         # Whatever the status: a condition on it would need the permission to write it.
         when = row.LOOKS.exists & (row.Looks.HINT.absent | row.Looks.HINT.below(iso(now - HINT_SECONDS)))
         return self._table.write(order_id, row.Looks.HINT.set(iso(now)), when=when)
+
+    def late_look(self, order_id: str) -> bool:
+        """Count a look-up of a payment that has ended without money. False for any other, or after too many."""
+        ended = row.Charge.STATE.among(ChargeState.CANCELADA, ChargeState.RECUSADA)
+        return self._table.write(order_id, row.Looks.HINTS.add(1), when=ended & row.Looks.HINTS.below(_MOST_HINTS))
 
     def give_up(self, order_id: str) -> bool:
         """From now on no charge begins, and the next attempt cancels one that has."""

@@ -9,7 +9,9 @@ from typing import TYPE_CHECKING, Final
 
 from handlers.cancellation import rules
 from handlers.cancellation.messages import execution_input
+from handlers.common.environment import WAREHOUSE
 from handlers.common.json_text import json_object
+from handlers.common.settings import flag
 from handlers.common.table import optional_text
 from handlers.deciding.decisions import Choice, Decision, Entry, Progress
 from handlers.order import row
@@ -71,7 +73,7 @@ class SaleDecisionRunner:
     def _cancel(self, decision: Decision, entry: Entry, state: OrderState) -> Entry:
         answer, sale = decision.answer, state.sale
         request = rules.CancelRequest(
-            Origin.SUPPORT, decision.id, dict(answer.units), answer.restock, answer.by, answer.why
+            Origin.SUPPORT, decision.id, dict(answer.units), answer.restock, answer.by, answer.why, flag(WAREHOUSE)
         )
         accepted = rules.earlier(sale, request)
         if not isinstance(accepted, Cancellation):

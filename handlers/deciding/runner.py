@@ -16,7 +16,7 @@ from handlers.deciding.decisions import Choice, Progress
 from handlers.order import row
 from handlers.order.cases import CaseList
 from handlers.order.orders import POSTED_ATTRIBUTES, canonical_input, order_from
-from handlers.order.paid import RELEASE_ATTRIBUTES, release_of
+from handlers.order.paid import RELEASE_ATTRIBUTES, release_of, unreleased
 from handlers.order.state import OrderState, attributes_for
 from handlers.order.status import Status
 from handlers.saga.executions import number_of
@@ -98,7 +98,7 @@ class DecisionRunner:
         note, release = row.SETTLEMENT.set(_json({**decision.body(), "em": now})), release_of(state, now)
         when = row.LIST.equals(CaseList.LEFT_OPEN)
         written = self.orders.write(
-            order_id, note, *release, row.LIST.remove(), when=when & row.PAID_AT.absent if release else when
+            order_id, note, *release, row.LIST.remove(), when=when & unreleased(state) if release else when
         )
         return Progress.DONE if written else Progress.QUEUED
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from handlers.common.table import integer, member, optional_text, text
+from handlers.common.table import integer, member, optional_integer, optional_text, text
 from handlers.order import row
 from handlers.order.basket import lines_from
 from handlers.order.outbox import EventType, entries
@@ -44,6 +44,8 @@ def events_of(item: Item) -> Iterator[Event]:
     order = {
         "itens": [line.as_json() for line in lines_from(item)],
         "valorCentavos": integer(item, row.AMOUNT),
+        "freteCentavos": optional_integer(item, row.FREIGHT) or 0,
+        "descontoCentavos": optional_integer(item, row.DISCOUNT) or 0,
         **({"comprador": text(item, row.CUSTOMER)} if row.CUSTOMER in item else {}),
     }
     announced = None

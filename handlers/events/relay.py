@@ -24,7 +24,7 @@ _MOST_EVENTS: Final = 10
 """What PutEvents takes."""
 _ATTRIBUTES: Final = attributes_for(
     *(OrderState.announced, OrderState.status, row.EVENTS, row.PUBLISHED),
-    *(row.AMOUNT, row.CUSTOMER, row.REASON, row.UPDATED_AT),
+    *(row.AMOUNT, row.FREIGHT, row.DISCOUNT, row.CUSTOMER, row.REASON, row.UPDATED_AT),
 )
 
 

@@ -150,6 +150,49 @@ class Refund:
         return self.no_balance and self.state is RefundState.PENDENTE
 
 
+class DisputeState(StrEnum):
+    """How far a dispute is (``contestacao.estado`` in the API and in events)."""
+
+    INQUIRY = "CONSULTA"  # the bank only asks, and has taken no money
+    OPEN = "ABERTA"
+    UNKNOWN = "DESCONHECIDA"  # the gateway does not tell, so it counts as open
+    LOST = "PERDIDA"
+    WON = "GANHA"
+    CLOSED = "ENCERRADA"  # without a decision, and the shop has the money
+
+
+@dataclass(frozen=True)
+class Dispute:
+    """The customer asks the bank for a payment back, or for a part of it."""
+
+    state: DisputeState
+    amount_cents: int
+    recorded_at: int = field(default=0, compare=False)  # epoch seconds; only the ledger knows it
+
+    @property
+    def is_known(self) -> bool:
+        """Whether the gateway told its amount and its state."""
+        return self.state is not DisputeState.UNKNOWN
+
+    @property
+    def stands(self) -> bool:
+        """Whether the shop has lost the money, or still may."""
+        return self.state not in (DisputeState.WON, DisputeState.CLOSED)
+
+    @property
+    def is_open(self) -> bool:
+        """Whether its end is still to come."""
+        return self.stands and self.state is not DisputeState.LOST
+
+    def taken_back(self, taken_cents: int) -> int:
+        """How much of the captured amount the bank has."""
+        return min(self.amount_cents, taken_cents) if self.stands and self.state is not DisputeState.INQUIRY else 0
+
+    def as_json(self) -> dict[str, object]:
+        """As the API and events have it."""
+        return {"estado": self.state.value, "valorCentavos": self.amount_cents}
+
+
 @dataclass(frozen=True)
 class ListedPayment:
     """One line of the gateway's books."""
@@ -246,6 +289,15 @@ class WaitsForCustomer(Protocol):
 
         A payment that is PREPARED again after the customer's action is charged once more, with the next key.
         """
+        ...
+
+
+@runtime_checkable
+class ReadsDisputes(Protocol):
+    """Optional. Without it, `Payment.disputed_cents` is all that is known of a dispute."""
+
+    def dispute(self, ref: PaymentRef) -> Dispute | None:
+        """The payment's dispute. None if it has none, or the gateway does not tell: that is never an error."""
         ...
 
 

@@ -2,7 +2,8 @@
 
 No ``cobranca`` means that the card was surely not tried. It holds the gateway's id of the payment, and the id is a
 permission: it is written only while the order is RECEBIDO, and only who wrote it, or read it under RECEBIDO, charges.
-What the gateway says is written whatever the order's status is. Starting something new depends on the status.
+What the gateway says is written whatever the order's status is, through `handlers.payments.books`. Starting something
+new depends on the status.
 """
 
 from __future__ import annotations
@@ -15,15 +16,27 @@ from typing import TYPE_CHECKING, Final
 from handlers.common.clock import from_iso, iso
 from handlers.common.table import Table, has, integer, member, optional_integer, optional_text, submap, text
 from handlers.order import row
-from handlers.order.gateway import Method, PaymentRef, PaymentState, Refund, RefundState, Refusal, Rejection
+from handlers.order.gateway import (
+    Dispute,
+    DisputeState,
+    Method,
+    PaymentRef,
+    PaymentState,
+    Refund,
+    RefundState,
+    Refusal,
+    Rejection,
+)
 from handlers.order.row import Charge
 from handlers.order.status import Status
 
 if TYPE_CHECKING:
+    from collections.abc import Sequence
+
     from mypy_boto3_dynamodb import DynamoDBClient
 
     from handlers.common.clock import Clock
-    from handlers.common.expressions import Change, Value
+    from handlers.common.expressions import Change, Condition, Value
     from handlers.common.table import Item
     from handlers.order.gateway import Payment
 
@@ -37,6 +50,8 @@ PAYMENT_ATTRIBUTES: Final = (row.STATUS, row.CHARGE, row.REFUNDS)
 """What `PaymentLedger.read` reads."""
 
 _LONGEST_PROBLEM: Final = 120
+NO_PAYMENT: Final = "nenhum"
+"""The id in the ledger if the gateway made no payment."""
 
 _WANTED: Final = row.STATUS.equals(Status.RECEBIDO) & row.GAVE_UP_AT.absent
 """The card is tried only while the customer has not given up."""
@@ -49,6 +64,9 @@ class ChargeState(StrEnum):
     APROVADA = "APROVADA"  # the money is held or taken
     RECUSADA = "RECUSADA"
     CANCELADA = "CANCELADA"  # the hold was ended, and no money taken
+
+
+_APPROVABLE: Final = Charge.STATE.among(ChargeState.INICIADA, ChargeState.RECUSADA, ChargeState.APROVADA)
 
 
 @dataclass(frozen=True)
@@ -70,6 +88,7 @@ class LedgerCharge:
     rejection: Rejection | None = None  # why a CANCELADA payment never reached the bank
     expired: bool = False  # the authorisation ended at the gateway, with nothing captured
     abandoned: bool = False  # waived because the order was cancelled unpaid, which is no payment
+    dispute: Dispute | None = None
 
     @property
     def unpaid_cents(self) -> int:
@@ -114,7 +133,7 @@ class PaymentLedger:
 
     def __init__(self, client: DynamoDBClient, table: str, *, now: Clock) -> None:
         self._table = Table(client, table, row.ID)
-        self._now = now
+        self.now = now
 
     def read_to_charge(self, order_id: str) -> OrderToCharge | None:
         """With the card token; None if there is no such order."""
@@ -139,6 +158,15 @@ class PaymentLedger:
         if item is None:
             return None
         return OrderPayment(member(item, row.STATUS, Status), charge_from(item), refunds_from(item))
+
+    def read_item(self, order_id: str, attributes: tuple[str, ...]) -> Item | None:
+        """For `write_unless_changed`; None if there is no such order."""
+        return self._table.read(order_id, attributes)
+
+    def write_unless_changed(self, item: Item, changes: Sequence[Change]) -> bool:
+        """False if the ledger or the outbox changed. Every release, shipment and cancellation adds to the outbox."""
+        when = row.CHARGE.as_in(item) & row.REFUNDS.as_in(item) & row.EVENTS.as_in(item)
+        return self._table.write(text(item, row.ID), *changes, when=when)
 
     def is_free(self, order_id: str) -> bool:
         """Whether the order costs nothing, and so never gets a payment."""
@@ -170,7 +198,7 @@ class PaymentLedger:
     def repeat_charge(self, order_id: str) -> bool:
         """Record another attempt, before it is made. False if the order left RECEBIDO or the outcome is known."""
         # Up, so that we never stop waiting for a late charge a fraction of a second too early.
-        tried = Charge.LAST_ATTEMPT.set(math.ceil(self._now()))
+        tried = Charge.LAST_ATTEMPT.set(math.ceil(self.now()))
         return self._table.write(order_id, tried, when=_WANTED & Charge.STATE.equals(ChargeState.INICIADA))
 
     def next_key(self, order_id: str, key: int) -> bool:
@@ -185,16 +213,22 @@ class PaymentLedger:
         """
         if payment.state is PaymentState.CANCELLED:
             return self._mark_expired(order_id)
+        return self._approve(order_id, payment, _APPROVABLE)
+
+    def approve_unless_given_up(self, order_id: str, payment: Payment) -> bool:
+        """As `approve_charge`, for an authorisation. Once its customer has given up, another run may be voiding it."""
+        wanted = _WANTED | row.STATUS.none_of(Status.RECEBIDO) | Charge.STATE.equals(ChargeState.APROVADA)
+        return self._approve(order_id, payment, _APPROVABLE & wanted)
+
+    def _approve(self, order_id: str, payment: Payment, when: Condition) -> bool:
         return self._table.write(
             order_id,
             Charge.STATE.set(ChargeState.APROVADA),
             Charge.CAPTURED.set(payment.taken_cents),
-            Charge.DISPUTED.set(payment.disputed_cents),
             *([] if payment.capture_by is None else [Charge.CAPTURE_BY.set(payment.capture_by)]),
             self._touch(),
-            when=Charge.STATE.among(ChargeState.INICIADA, ChargeState.RECUSADA, ChargeState.APROVADA)
             # A late answer about the hold must not undo what a capture wrote.
-            & Charge.CAPTURED.at_most(payment.taken_cents),
+            when=when & Charge.CAPTURED.at_most(payment.taken_cents),
         )
 
     def refuse_charge(self, order_id: str, refusal: Refusal) -> bool:
@@ -240,29 +274,31 @@ class PaymentLedger:
 
         False if that number is taken, no money was taken, or the order is neither being undone nor cancelled.
         """
-        refund = self._refund(Refund(number, amount_cents, RefundState.INICIADO))
+        refund = refund_change(Refund(number, amount_cents, RefundState.INICIADO), self.now())
         wanted = row.CANCELLING.exists | row.STATUS.none_of(Status.RECEBIDO, Status.CONFIRMADO)
         when = (row.REFUNDS / number).absent & Charge.STATE.equals(ChargeState.APROVADA) & wanted
-        return self._table.write(order_id, (row.REFUNDS / number).set(refund), self._touch(), when=when)
-
-    def record_refund(self, order_id: str, refund: Refund) -> bool:
-        """Record what the gateway says of a refund. False if the order has no payment."""
-        fields = self._refund(refund)
-        return self._table.write(
-            order_id, (row.REFUNDS / refund.number).set(fields), self._touch(), when=row.CHARGE.exists
-        )
-
-    def _refund(self, refund: Refund) -> Value:
-        return {
-            row.Refund.STATE: refund.state,
-            row.Refund.AMOUNT: refund.amount_cents,
-            row.Refund.AT: int(self._now()),
-            row.Refund.PROBLEM: refund.problem[:_LONGEST_PROBLEM] or None,
-            row.Refund.NO_BALANCE: refund.no_balance or None,
-        }
+        return self._table.write(order_id, refund, self._touch(), when=when)
 
     def _touch(self) -> Change:
-        return row.UPDATED_AT.set(iso(self._now()))
+        return row.UPDATED_AT.set(iso(self.now()))
+
+
+def refund_change(refund: Refund, now: float) -> Change:
+    """What writes a refund into the ledger."""
+    fields = {
+        row.Refund.STATE: refund.state,
+        row.Refund.AMOUNT: refund.amount_cents,
+        row.Refund.AT: int(now),
+        row.Refund.PROBLEM: refund.problem[:_LONGEST_PROBLEM] or None,
+        row.Refund.NO_BALANCE: refund.no_balance or None,
+    }
+    return (row.REFUNDS / refund.number).set(fields)
+
+
+def dispute_changes(dispute: Dispute, taken_cents: int, now: float) -> tuple[Change, ...]:
+    """What writes a dispute into the ledger."""
+    fields = {row.Dispute.STATE: dispute.state, row.Dispute.AMOUNT: dispute.amount_cents, row.Dispute.AT: int(now)}
+    return Charge.DISPUTE.set(fields), Charge.DISPUTED.set(dispute.taken_back(taken_cents))
 
 
 def method_from(item: Item) -> Method | None:
@@ -290,7 +326,17 @@ def charge_from(item: Item) -> LedgerCharge | None:
         rejection=_rejection_from(item),
         expired=has(item, Charge.EXPIRED),
         abandoned=has(item, Charge.CANCELLED_AT),
+        dispute=dispute_from(item),
     )
+
+
+def dispute_from(item: Item) -> Dispute | None:
+    """The dispute in an order's row, also one that has ended."""
+    if has(item, Charge.DISPUTE):
+        state, amount = member(item, row.Dispute.STATE, DisputeState), integer(item, row.Dispute.AMOUNT)
+        return Dispute(state, amount, integer(item, row.Dispute.AT))
+    disputed = optional_integer(item, Charge.DISPUTED)
+    return Dispute(DisputeState.UNKNOWN, disputed) if disputed else None
 
 
 def _rejection_from(item: Item) -> Rejection | None:
@@ -319,6 +365,11 @@ def returned_cents(refunds: tuple[Refund, ...]) -> int:
     """The money given back or on its way back."""
     on_its_way = (RefundState.PENDENTE, RefundState.CONCLUIDO)
     return sum(refund.amount_cents for refund in refunds if refund.state in on_its_way)
+
+
+def refunded_cents(refunds: tuple[Refund, ...]) -> int:
+    """The money that has gone back."""
+    return sum(refund.amount_cents for refund in refunds if refund.state is RefundState.CONCLUIDO)
 
 
 def refunds_from(item: Item) -> tuple[Refund, ...]:

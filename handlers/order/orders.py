@@ -22,7 +22,7 @@ from handlers.order.first_release import require_migrated_ledger
 from handlers.order.ledger import ChargeState, LedgerCharge, charge_from, method_from, refunds_from
 from handlers.order.listing import customer_code, search_text
 from handlers.order.outbox import status_entry
-from handlers.order.paid import RELEASE_ATTRIBUTES, release_of
+from handlers.order.paid import RELEASE_ATTRIBUTES, release_of, unreleased
 from handlers.order.sale import Sale, sale_from
 from handlers.order.shipment import Shipment, shipment_from
 from handlers.order.state import OrderState, attributes_for
@@ -56,7 +56,7 @@ ORDER_ATTRIBUTES: Final = (
 """What `Orders.read` reads."""
 
 SUMMARY_ATTRIBUTES: Final = attributes_for(
-    *(OrderState.stage, OrderState.paid, OrderState.sale_cause, row.CANCELLING, row.SHIPMENT),
+    *(OrderState.stage, OrderState.may_ship, row.CANCELLING),
     *(row.CREATED_AT, row.UPDATED_AT, row.REASON, row.DETAIL, row.OWNER, row.METHOD, row.ACTION),
 )
 """What `Orders.read_summary` reads."""
@@ -286,10 +286,13 @@ class Orders:
         If that makes it paid, the same write announces it and releases it to the warehouse, once.
         """
         over, confirmed = (*row.LEAVE_LIST, row.PENDING_SINCE.remove()), row.STATUS.equals(Status.CONFIRMADO)
-        item = self._table.read(order_id, RELEASE_ATTRIBUTES)
-        release = [] if item is None else release_of(OrderState(item), iso(self._now()))
+        if (item := self._table.read(order_id, RELEASE_ATTRIBUTES)) is None:
+            return False
+        state = OrderState(item)
+        release = release_of(state, iso(self._now()))
+        when = confirmed & unreleased(state) & row.CAUSE.none_of(*SaleCause)
         return (
-            (bool(release) and self._table.write(order_id, *release, *over, when=confirmed & row.PAID_AT.absent))
+            (bool(release) and self._table.write(order_id, *release, *over, when=when))
             # An attempt that comes late must not erase the case of a cancellation.
             or self._table.write(order_id, *over, when=confirmed & row.CAUSE.none_of(*SaleCause))
             or self.read_status(order_id) is Status.CONFIRMADO

@@ -38,6 +38,10 @@ class EventType(StrEnum):
     CANCELLATION_ACCEPTED = "CancelamentoAceito"
     CANCELLATION_DONE = "CancelamentoConcluido"
     RETURN_REQUESTED = "DevolucaoSolicitada"
+    REFUNDED = "PagamentoEstornado"
+    DISPUTED = "PagamentoContestado"
+    TRACKING_CHANGED = "RastreioAlterado"
+    SHIPMENT_SUSPENDED = "EntregaSuspensa"
     SHIPMENT_RESUMED = "EntregaRetomada"
 
 

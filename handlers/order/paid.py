@@ -1,4 +1,4 @@
-"""The write that announces an order as paid, and releases it to the warehouse. `state` says when it is paid."""
+"""The writes that announce an order as paid and release it to the warehouse, or hold it. `state` says when."""
 
 from __future__ import annotations
 
@@ -13,22 +13,49 @@ from handlers.order.state import OrderState, attributes_for
 from handlers.order.status import Status
 
 if TYPE_CHECKING:
-    from handlers.common.expressions import Change
+    from mypy_boto3_dynamodb.type_defs import AttributeValueTypeDef
 
-RELEASE_ATTRIBUTES: Final = attributes_for(
-    OrderState.paid_in_full, OrderState.announced, OrderState.pending, row.EVENTS, row.PAID_AT
-)
+    from handlers.common.expressions import Change, Condition
+
+RELEASE_ATTRIBUTES: Final = attributes_for(OrderState.paid_in_full, OrderState.announced, OrderState.held, row.EVENTS)
 """What `release_of` needs."""
 
 
 def release_of(state: OrderState, at: str) -> list[Change]:
-    """For an order whose units are sold, while `PAID_AT` is absent. Nothing if it must not be shipped (again)."""
+    """For an order whose units are sold, on the condition `unreleased`. Nothing if it must not be shipped (again).
+
+    If it is held, the reconciler makes a case of it, and whoever closes that releases it.
+    """
+    if state.held and state.awaits_release:
+        return [*hold_of(state, at)[0], row.CHECK_AT.set(at)]
+    changes, events = announcement_of(state, at)
+    return [*changes, row.EVENTS.append(*events)] if events else []
+
+
+def unreleased(state: OrderState) -> Condition:
+    """Nobody has released or held it since it was read."""
+    return row.PAID_AT.absent & (row.Charge.HELD_AT.exists if state.held_at else row.Charge.HELD_AT.absent)
+
+
+def announcement_of(state: OrderState, at: str) -> tuple[list[Change], list[AttributeValueTypeDef]]:
+    """The changes and the event that release it, whether or not it is held."""
     # An order that ended before there were events may have been shipped long ago.
-    recent = state.pending or outbox.statuses(state.item)
+    recent = state.pending or state.held_at or outbox.statuses(state.item)
     if row.PAID_AT in state.item or not recent or not state.announced or not state.paid_in_full:
-        return []
+        return [], []
     charge = charge_from(state.item)
     otherwise = {"pagoPorFora": True} if charge is not None and charge.taken_cents < charge.amount_cents else {}
     event = outbox.entry(outbox.EventType.PAID, Status.CONFIRMADO, at, **otherwise)
     to_warehouse = [row.SHIPMENT.set({row.Shipment.STATE: ShipmentState.RELEASED})] if flag(WAREHOUSE) else []
-    return [row.PAID_AT.set(at), row.EVENTS.append(event), *to_warehouse]
+    return [row.PAID_AT.set(at), *to_warehouse], [event]
+
+
+def hold_of(state: OrderState, at: str) -> tuple[list[Change], list[AttributeValueTypeDef]]:
+    """The changes and the event that hold it, unless it is marked already. The write must call the reconciler too.
+
+    The mark outlasts the reversal: a warehouse that was refused has dropped the order, even if the refund then fails.
+    """
+    if state.held_at:
+        return [], []
+    suspended = outbox.entry(outbox.EventType.SHIPMENT_SUSPENDED, Status.CONFIRMADO, at)
+    return [row.Charge.HELD_AT.set(at)], [suspended] if row.SHIPMENT in state.item else []

@@ -95,7 +95,11 @@ class Charge:
     PAYMENT_ID: Final = CHARGE / "pagamentoId"
     AUTHORISED: Final = CHARGE / "autorizadoCentavos"
     CAPTURED: Final = CHARGE / "capturadoCentavos"
-    DISPUTED: Final = CHARGE / "contestadoCentavos"
+    DISPUTED: Final = CHARGE / "contestadoCentavos"  # what the customer's bank has taken back
+    DISPUTE: Final = CHARGE / "contestacao"
+    HELD_AT: Final = CHARGE / "retidaEm"  # a reversal holds the order; the decider removes it: see `paid.hold_of`
+    LEFT_AT: Final = CHARGE / "despachadaEm"  # by the API: it was dispatched during that hold
+    KEPT_AT: Final = CHARGE / "mantidaEm"  # by the decider: a person said to ship despite the reversals so far
     FIRST_ATTEMPT: Final = CHARGE / "em"
     LAST_ATTEMPT: Final = CHARGE / "ultimaTentativa"
     KEY: Final = CHARGE / "chave"  # numbers the gateway's idempotency keys
@@ -116,6 +120,14 @@ class Rejection:
     PARAMETER: Final = Charge.REJECTION / "parametro"
     REQUEST_ID: Final = Charge.REJECTION / "requisicao"
     LIMIT: Final = Charge.REJECTION / "limiteCentavos"
+
+
+class Dispute:
+    """``cobranca.contestacao``. A dispute that release 1.0.0 recorded has only `Charge.DISPUTED`."""
+
+    STATE: Final = Charge.DISPUTE / "estado"
+    AMOUNT: Final = Charge.DISPUTE / "valorCentavos"
+    AT: Final = Charge.DISPUTE / "em"  # epoch second at which it was recorded
 
 
 class Refund:
@@ -161,8 +173,9 @@ class Shipment:
 
     STATE: Final = SHIPMENT / "estado"
     TRACKING_CODE: Final = SHIPMENT / "rastreio"
+    TRACKING_CODES: Final = SHIPMENT / "rastreios"  # every code so far, once there are two
     DELIVERED_AT: Final = SHIPMENT / "entregueEm"
-    KEPT_AT: Final = SHIPMENT / "mantidaEm"  # by the decider: a person said to ship despite a reversed payment
+    KEPT_AT: Final = SHIPMENT / "mantidaEm"  # as `Charge.KEPT_AT`, where release 1.0.0 has it
 
 
 class Cancellation:

@@ -107,9 +107,16 @@ class Sale:
         return self.cancellations[-1] if row.CANCELLING in self.item else None
 
     @property
-    def awaits_return(self) -> bool:
-        """Whether the owner asked to return goods, and nothing was cancelled since."""
-        return bool(self.returns) and all(one.accepted_at < self.returns[-1].requested_at for one in self.cancellations)
+    def awaited(self) -> tuple[OrderLine, ...]:
+        """What the owner asked to return, less what was cancelled since."""
+        asked = [(one.requested_at, 1, one.lines) for one in self.returns]
+        came = [(one.accepted_at, -1, one.lines) for one in self.cancellations]
+        left, awaited = {line.sku: line.quantity for line in self.lines}, Counter[str]()
+        for _, sign, lines in sorted(asked + came, key=lambda one: one[:2]):
+            for line in lines:
+                left[line.sku] -= line.quantity if sign < 0 else 0
+                awaited[line.sku] = min(max(awaited[line.sku] + sign * line.quantity, 0), left[line.sku])
+        return tuple(replace(line, quantity=awaited[line.sku]) for line in self.lines if awaited[line.sku])
 
     @property
     def remaining(self) -> tuple[OrderLine, ...]:
@@ -148,6 +155,16 @@ class Sale:
         if self.charge is None or not self.cancellations:
             return 0
         return max(self.charge.kept_cents(self.refunds) - self.keep_cents, 0)
+
+    @property
+    def reversals(self) -> frozenset[str]:
+        """What has undone its payment: a dispute that stands, and a full refund that no cancellation explains."""
+        charge = self.charge
+        if charge is None:
+            return frozenset()
+        refunded = 0 < charge.taken_cents <= self.repaid_cents and self.keep_cents > self.by_hand_cents
+        found = {"refund": refunded, "dispute": charge.dispute is not None and charge.dispute.stands}
+        return frozenset(kind for kind, happened in found.items() if happened)
 
     def amount_for(self, lines: Lines) -> int:
         """What cancelling these of the remaining lines is worth. Rounding the running total never loses a centavo."""

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from enum import StrEnum
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
-from handlers.common.table import member, optional_text
+from handlers.common.table import member, optional_text, submap
 from handlers.order import row
 
 if TYPE_CHECKING:
@@ -23,6 +23,10 @@ class ShipmentState(StrEnum):
     CANCELLED = "CANCELADA"
 
 
+UNDISPATCHED: Final = frozenset({ShipmentState.RELEASED, ShipmentState.PACKING})
+"""The goods are in the warehouse, and are to leave it."""
+
+
 @dataclass(frozen=True)
 class Shipment:
     """An order that was released to the warehouse."""
@@ -30,18 +34,24 @@ class Shipment:
     state: ShipmentState
     tracking_code: str | None = None
     delivered_at: str | None = None
+    tracking_codes: tuple[str, ...] = ()  # all that were ever reported, in that order
 
-    def as_json(self) -> dict[str, str]:
+    def as_json(self) -> dict[str, object]:
         """As the API has it."""
-        fields = {"estado": self.state.value, "rastreio": self.tracking_code, "entregueEm": self.delivered_at}
+        fields = {"estado": self.state.value, **self.tracking(), "entregueEm": self.delivered_at}
         return {name: value for name, value in fields.items() if value is not None}
+
+    def tracking(self) -> dict[str, object]:
+        """Its codes, as the API and events have them."""
+        several = {"rastreios": list(self.tracking_codes)} if len(self.tracking_codes) > 1 else {}
+        return {"rastreio": self.tracking_code, **several} if self.tracking_code else {}
 
 
 def shipment_from(item: Item) -> Shipment | None:
     """None if the order was not released: it is unpaid, or the stack had no warehouse then."""
     if row.SHIPMENT not in item:
         return None
-    state = member(item, row.Shipment.STATE, ShipmentState)
-    return Shipment(
-        state, optional_text(item, row.Shipment.TRACKING_CODE), optional_text(item, row.Shipment.DELIVERED_AT)
-    )
+    state, code = member(item, row.Shipment.STATE, ShipmentState), optional_text(item, row.Shipment.TRACKING_CODE)
+    stored = (submap(item, row.SHIPMENT) or {}).get(row.Shipment.TRACKING_CODES.path[-1], {}).get("L", ())
+    codes = dict.fromkeys(filter(None, (*(one.get("S") for one in stored), code)))
+    return Shipment(state, code, optional_text(item, row.Shipment.DELIVERED_AT), tuple(codes))

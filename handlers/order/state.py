@@ -9,13 +9,13 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Generic, Self, TypeVar, overload
 
 from handlers.common.clock import from_iso
-from handlers.common.table import has, integer, member, optional_integer, optional_text, text
+from handlers.common.table import has, integer, member, optional_integer, optional_text, submap, text
 from handlers.order import row
 from handlers.order.basket import is_test_order, lines_from
 from handlers.order.cases import CaseList, SaleCause
-from handlers.order.ledger import left_to_pay
+from handlers.order.ledger import dispute_from, left_to_pay
 from handlers.order.sale import sale_from
-from handlers.order.shipment import ShipmentState, shipment_from
+from handlers.order.shipment import UNDISPATCHED
 from handlers.order.status import CustomerStage, Status, customer_stage
 from handlers.order.waiting import Wait, waits_for
 
@@ -94,14 +94,6 @@ class OrderState:
     def awaits_payment(self) -> bool:
         """Whether it is the customer's turn to pay a Pix or to pass the bank's challenge."""
         return self.status is Status.RECEBIDO and self.waits_for is Wait.CUSTOMER and not self.gave_up
-
-    @_needs(status, awaits_payment, sale)
-    def stage(self) -> CustomerStage:
-        """What the customer is told (``etapa``)."""
-        if row.CANCELLATIONS in self.item and not self.sale.remaining:
-            return CustomerStage.CANCELLED
-        charge = optional_text(self.item, row.Charge.STATE)
-        return customer_stage(self.status, charge, awaits_customer=self.awaits_payment)
 
     # --- Cases ---
 
@@ -208,34 +200,72 @@ class OrderState:
             return optional_integer(self.item, row.AMOUNT) == 0
         return not self.unpaid_cents and not has(self.item, row.Charge.CANCELLED_AT)
 
-    @_needs(paid_in_full, pending, left_open)
+    @_needs(row.CHARGE)
+    def held_at(self) -> str:
+        """When a reversal stopped it, unless a person has said to ship since; otherwise ""."""
+        return optional_text(self.item, row.Charge.HELD_AT) or ""
+
+    @_needs(pending, left_open, held_at, row.PAID_AT)
+    def awaits_release(self) -> bool:
+        """Whether PedidoPago is still to come, if it is sold. An order from before there were events never gets one."""
+        return row.PAID_AT not in self.item and (self.pending or self.left_open or bool(self.held_at))
+
+    @_needs(paid_in_full, awaits_release)
     def paid(self) -> bool:
-        """GET's ``pago``: paid in full, and its reserved units are sold. A refund or a dispute does not undo it."""
-        return self.paid_in_full and not self.pending and not self.left_open
+        """GET's ``pago``: paid in full, and its reserved units are sold. A later refund or dispute does not undo it."""
+        return self.paid_in_full and not (self.pending or self.left_open or self.awaits_release)
 
     @_needs(sale, row.SHIPMENT)
     def payment_reversed(self) -> bool:
-        """Whether the payment was disputed or refunded in full before packing began, and nobody said to ship."""
-        sale = self.sale
-        if sale.charge is None or sale.shipment_state is not ShipmentState.RELEASED:
-            return False
-        refunded = 0 < sale.charge.taken_cents <= sale.repaid_cents and sale.keep_cents > sale.by_hand_cents
-        return (refunded or sale.charge.disputed_cents > 0) and not has(self.item, row.Shipment.KEPT_AT)
+        """Whether it has `Sale.reversals`, and nobody said to ship all the same."""
+        kept = has(self.item, row.Charge.KEPT_AT) or has(self.item, row.Shipment.KEPT_AT)
+        # First without the whole sale: support must be able to look at an order whose ledger is damaged.
+        went_back = submap(self.item, row.REFUNDS) or row.CANCELLATIONS in self.item or dispute_from(self.item)
+        return bool(went_back and self.sale.reversals) and not kept
 
-    @_needs(paid, payment_reversed, sale, row.SHIPMENT)
+    @_needs(status, sale, awaits_release, row.SHIPMENT)
+    def stoppable(self) -> bool:
+        """Whether its goods are known to be in the shop, so that a reversal would hold it."""
+        if self.status not in {Status.RECEBIDO, Status.CONFIRMADO} or not self.sale.remaining:
+            return False
+        return self.awaits_release or self.sale.shipment_state in UNDISPATCHED
+
+    @_needs(stoppable, payment_reversed, sale_cause)
+    def held(self) -> bool:
+        """Whether a reversal keeps it from shipping until a person decides, even if the money returns meanwhile."""
+        if self.status is not Status.CONFIRMADO:
+            return False
+        # A reversal that release 1.0.0 recorded left no `held_at`.
+        return bool(self.held_at or self.payment_reversed or self.sale_cause is SaleCause.REVERSED) and self.stoppable
+
+    @_needs(row.CHARGE)
+    def left_while_held(self) -> bool:
+        """Whether the warehouse dispatched it during a hold. Its case stays open."""
+        return has(self.item, row.Charge.LEFT_AT)
+
+    @_needs(paid, held, row.MIGRATED_AT)
     def may_ship(self) -> bool:
-        """Whether `Sale.remaining` may leave the shop. These writes change the answer:
+        """GET's ``podeEnviar``: whether `Sale.remaining` may leave the shop, once. These writes change the answer:
 
         - Yes, once it is paid. `Orders.take_out_of_pending` writes that, for the saga's last step or the reconciler.
           The decider does, when a person settles what a closed case left open. Both use `paid.release_of`.
         - No, once the customer, the shop, the warehouse or support cancels all its lines (`Sales.accept`,
-          in `handlers.cancellation`).
-        - No, once the ledger hears of a dispute or a full refund before packing. The reconciler then opens a case.
+          in `handlers.cancellation`), or the warehouse reports its dispatch.
+        - No, once `handlers.payments.books` records a dispute or a full refund. If that holds it, a case opens.
         - Yes again, if a person closes that case: `Sales.ship_anyway`.
 
-        An order that was not released to a warehouse is shipped by GET's answer, which ignores a reversed payment.
+        Nobody knows whether a migrated order was shipped before.
         """
-        shipment = shipment_from(self.item)
-        if shipment is None:
-            return self.paid and bool(self.sale.remaining)
-        return shipment.state is not ShipmentState.CANCELLED and not self.payment_reversed
+        if not self.paid or row.MIGRATED_AT in self.item or self.held or self.payment_reversed:
+            return False
+        return bool(self.sale.remaining) and self.sale.shipment_state in {None, *UNDISPATCHED}
+
+    @_needs(awaits_payment, held)
+    def stage(self) -> CustomerStage:
+        """What the customer is told (``etapa``). Clients that know no ``podeEnviar`` ship only ``confirmado``."""
+        if row.CANCELLATIONS in self.item and not self.sale.remaining:
+            return CustomerStage.CANCELLED
+        if self.held:
+            return CustomerStage.UNDER_REVIEW
+        charge = optional_text(self.item, row.Charge.STATE)
+        return customer_stage(self.status, charge, awaits_customer=self.awaits_payment)

@@ -18,6 +18,7 @@ from handlers.order.errors import (
 )
 from handlers.order.gateway import PaymentState, Refund, RefundState, Refusal
 from handlers.order.ledger import ChargeState
+from handlers.payments.books import record_refund, record_taken
 from handlers.payments.gateways import unchanged
 
 if TYPE_CHECKING:
@@ -83,12 +84,16 @@ def undo_payment(
                 raise _changed(order_id)
             return MoneyState.NOTHING
         case PaymentState.TAKEN:
-            if not ledger.approve_charge(order_id, payment):
-                raise _changed(order_id)
-            taken = replace(charge, taken_cents=payment.taken_cents - keep_cents, disputed_cents=payment.disputed_cents)
+            said = record_taken(order_id, payment, ledger, gateway)
+            if (dispute := said.dispute or charge.dispute) is not None and dispute.stands:
+                raise ErroInesperado(
+                    order_id,
+                    "the customer's bank disputes the charge; a refund as well would pay twice: answer the dispute",
+                )
+            taken = replace(charge, taken_cents=payment.taken_cents - keep_cents, disputed_cents=0)
             known = tuple(replace(r, overdue=asked_at > r.recorded_at + window_seconds) for r in entry.refunds)
             refused = _refused_since(known, asked_at - _REFUSAL_WINDOWS * window_seconds) if is_retry else None
-            state = _give_back(order_id, taken, known, ledger, gateway, refused=refused)
+            state = _give_back(order_id, taken, known, said.refunds, ledger, gateway, refused=refused)
             if state is MoneyState.IN_DOUBT:
                 since = max((refund.recorded_at for refund in known), default=asked_at)
                 raise CobrancaIndefinidaError(order_id, in_doubt_until=math.ceil(since + window_seconds), what="refund")
@@ -105,18 +110,14 @@ def _give_back(
     order_id: str,
     charge: LedgerCharge,
     known: tuple[Refund, ...],
+    shown: tuple[Refund, ...],
     ledger: PaymentLedger,
     gateway: PaymentGateway,
     *,
     refused: Refund | None,
 ) -> MoneyState:
-    """Refund what is still kept. The gateway's own list comes first: somebody may have refunded at its panel."""
+    """Refund what is still kept. ``shown`` is the gateway's own list: somebody may have refunded at its panel."""
     ref = charge.ref(order_id)
-    shown = record_refunds(order_id, gateway.refunds(ref), known, ledger)
-    if charge.disputed_cents:
-        raise ErroInesperado(
-            order_id, "the customer's bank disputes the charge; a refund as well would pay twice: answer the dispute"
-        )
     owed = charge.kept_cents(shown)
     if refused is not None and refused.amount_cents == owed:
         raise EstornoManualError(order_id, _refusal(refused))
@@ -130,7 +131,7 @@ def _give_back(
         refund = gateway.refund(ref, number=_begin(order_id, known, shown, owed, ledger), amount_cents=owed)
         if refund.state is RefundState.INICIADO:
             return MoneyState.IN_DOUBT
-        ledger.record_refund(order_id, refund)
+        record_refund(order_id, refund, ledger)
         if refund.state is RefundState.FALHOU:
             # Not final yet: the next attempt may find that somebody has just refunded at the gateway.
             raise ErroInesperado(order_id, _refusal(refund))
@@ -151,17 +152,6 @@ def _refusal(refund: Refund) -> str:
         f"the gateway did not refund {refund.amount_cents} centavos: {refund.problem}; "
         f"{advice} on its panel, then retry the case"
     )
-
-
-def record_refunds(
-    order_id: str, shown: tuple[Refund, ...], known: tuple[Refund, ...], ledger: PaymentLedger
-) -> tuple[Refund, ...]:
-    """Write to the ledger what is news in the gateway's list; returns the list."""
-    states = {refund.number: (refund.state, refund.no_balance) for refund in known}
-    for refund in shown:
-        if states.get(refund.number) != (refund.state, refund.no_balance):
-            ledger.record_refund(order_id, refund)
-    return shown
 
 
 def _begin(

@@ -21,13 +21,14 @@ from urllib3.exceptions import HTTPError
 
 from handlers.common.metrics import count_gateway_call
 from handlers.common.redaction import make_logger
-from handlers.order.errors import ConflitoTransitorioError, GatewayIndisponivelError, rejected
+from handlers.order.errors import ConflitoTransitorioError, ErroInesperado, GatewayIndisponivelError, rejected
 from handlers.order.gateway import (
     AMOUNT_TOO_LARGE,
     AMOUNT_TOO_SMALL,
     ANSWER_SECONDS,
     CHARGE_SECONDS,
     CONNECT_SECONDS,
+    Dispute,
     ListedPayment,
     Method,
     Payment,
@@ -43,6 +44,7 @@ from handlers.payments.stripe_answers import (
     Answer,
     checked_payment,
     child,
+    dispute_from,
     integer,
     json_body,
     payment_from,
@@ -74,6 +76,8 @@ _CARD: Final = {
     # Only our server can then complete the payment, also after 3-D Secure.
     "confirmation_method": "manual",
 }
+_DISPUTES: Final = "/disputes"
+"""No sale depends on this endpoint, so its answers do not count towards the gateway's health."""
 _BUSY: Final = frozenset({"idempotency_key_in_use", "lock_timeout", "rate_limit"})
 """The gateway is working on it, or has too much to do: the same request again, with the same key."""
 
@@ -222,6 +226,14 @@ class Stripe:
         entries = self._list(ref.order_id, f"/refunds?payment_intent={ref.payment_id}")
         return tuple(refund_from(ref.order_id, entry) for entry in entries)
 
+    def dispute(self, ref: PaymentRef) -> Dispute | None:
+        """The PaymentIntent's disputes, as one. A restricted key may lack the permission to read them."""
+        try:
+            return dispute_from(ref.order_id, self._list(ref.order_id, f"{_DISPUTES}?payment_intent={ref.payment_id}"))
+        except (ConflitoTransitorioError, ErroInesperado, GatewayIndisponivelError) as error:
+            logger.warning("the dispute could not be read; it counts as open and whole", detail=str(error))
+            return None
+
     def order_of(self, payment_id: str) -> str | None:
         """The order in the PaymentIntent's metadata. The account may have others that are not ours."""
         answer = self._send("-", LOOK_UP, f"/payment_intents/{payment_id}")
@@ -337,6 +349,7 @@ class Stripe:
         key: str | None,
         seconds: float,
     ) -> Answer:
+        optional = path.startswith(_DISPUTES)
         headers = {
             "Accept": "application/json",
             "Authorization": f"Bearer {self.credentials.read(operation)}",
@@ -367,6 +380,8 @@ class Stripe:
         else:
             if answer.status != 200:
                 _log_failure(operation, answer)
+            if optional:
+                return answer
             if answer.status not in (401, 403):
                 count_gateway_call(answered=answer.status < 500)
                 return answer
@@ -376,7 +391,8 @@ class Stripe:
                 problem += f" ({answer.details})"
             # It may have changed since it was read: the next attempt reads it again.
             self.credentials.forget(operation)
-        count_gateway_call(answered=False)
+        if not optional:
+            count_gateway_call(answered=False)
         # Raised outside the except block, so that no other error comes along as its context.
         raise GatewayIndisponivelError(order_id, operation=operation, detail=problem, http_status=status)
 

@@ -10,6 +10,8 @@ from typing import TYPE_CHECKING, Any, Final, cast
 from handlers.order.errors import ErroInesperado, GatewayIndisponivelError
 from handlers.order.gateway import (
     CustomerAction,
+    Dispute,
+    DisputeState,
     Payment,
     PaymentRef,
     PaymentState,
@@ -21,7 +23,7 @@ from handlers.order.gateway import (
 from handlers.payments.credentials import LOOK_UP
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Iterable, Mapping
 
 
 _STATES: Final = {
@@ -41,6 +43,17 @@ _REFUND_STATES: Final = {
     "failed": RefundState.FALHOU,
     "canceled": RefundState.FALHOU,
 }
+
+_DISPUTE_STATES: Final = {
+    "needs_response": DisputeState.OPEN,
+    "under_review": DisputeState.OPEN,
+    "lost": DisputeState.LOST,
+    "warning_needs_response": DisputeState.INQUIRY,
+    "warning_under_review": DisputeState.INQUIRY,
+    "won": DisputeState.WON,
+    "warning_closed": DisputeState.CLOSED,
+}
+"""The gravest first. Any other, such as ``prevented``, does not say who has the money."""
 
 _REFUSALS: Final = {
     **dict.fromkeys(
@@ -174,6 +187,21 @@ def refund_from(order_id: str, body: Mapping[str, Any]) -> Refund:
     problem = _matching(_CODE, body.get("failure_reason"))
     no_balance = (body.get("pending_reason") if status == "pending" else problem) == "insufficient_funds"
     return Refund(number, integer(order_id, body, "amount"), _REFUND_STATES[status], problem, no_balance=no_balance)
+
+
+def dispute_from(order_id: str, entries: Iterable[Mapping[str, Any]]) -> Dispute | None:
+    """A payment rarely has several disputes. The gravest gives the state, and all that took money give the amount."""
+    found = [
+        Dispute(
+            _DISPUTE_STATES.get(text(order_id, one, "status"), DisputeState.UNKNOWN), integer(order_id, one, "amount")
+        )
+        for one in entries
+    ]
+    gravest = min(
+        found, key=lambda one: [DisputeState.UNKNOWN, *_DISPUTE_STATES.values()].index(one.state), default=None
+    )
+    taken_back = sum(one.taken_back(one.amount_cents) for one in found)
+    return gravest and Dispute(gravest.state, taken_back or gravest.amount_cents)
 
 
 def _failure_of(charge: Mapping[str, Any]) -> Mapping[str, Any]:

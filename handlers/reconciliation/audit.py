@@ -17,13 +17,13 @@ from itertools import islice
 from typing import TYPE_CHECKING, Final, TypeVar
 
 from handlers.common.clock import iso
-from handlers.common.table import MOST_KEYS, MalformedItemError, optional_text
+from handlers.common.table import MOST_KEYS, MalformedItemError, optional_integer, optional_text
 from handlers.order.errors import ErroInesperado
 from handlers.order.gateway import ListsByTime, PaymentState
 from handlers.order.ledger import PAYMENT_ATTRIBUTES, ChargeState, charge_from, refunds_from, returned_cents
 from handlers.order.listing import TIME_INDEX
-from handlers.order.row import CREATED_AT, STATUS
-from handlers.order.status import FINAL, Status
+from handlers.order.row import CREATED_AT, STATUS, Charge
+from handlers.order.status import ENDED_WITHOUT_A_SALE, FINAL, Status
 from handlers.reconciliation.rows import CASE_ORIGIN
 
 if TYPE_CHECKING:
@@ -144,7 +144,7 @@ class Audit:
         seconds_left: Callable[[], float],
         refresh: Callable[[str], object] = lambda _: None,
     ) -> None:
-        """``refresh`` writes the refunds and disputes that the gateway shows into an order's ledger."""
+        """``refresh`` writes what the gateway shows into an order's ledger."""
         self._refresh = refresh
         self._orders = orders
         self._gateways = gateways
@@ -188,10 +188,11 @@ class Audit:
             rows = self._orders.read_many({one.order_id for one in due}, PAYMENT_ATTRIBUTES)
             for one in self._in_time(due):
                 row = rows.get(one.order_id)
-                if row is not None and _went_back(row, one):
+                if row is not None and _has_news(row, one):
                     with suppress(ErroInesperado):  # then the difference is reported
                         self._refresh(one.order_id)
-                    row = self._orders.read(one.order_id, PAYMENT_ATTRIBUTES)
+                    if _needs_no_notice(row, one):
+                        row = self._orders.read(one.order_id, PAYMENT_ATTRIBUTES)
                 if mismatch := _compare(row, one):
                     self._found.append(Difference(one.order_id, mismatch, one.payment_id))
         return listed
@@ -256,15 +257,24 @@ def _is_due(listed: ListedPayment, position: Position) -> bool:
     return listed.payment.state in _MONEY and listed.made_at <= position.settled and not compared
 
 
-def _went_back(row: Item, listed: ListedPayment) -> bool:
-    """Whether the books differ only by a refund or dispute that the ledger has not heard of."""
+def _has_news(row: Item, listed: ListedPayment) -> bool:
+    """Whether the gateway shows a capture, refund or dispute of the order's payment otherwise than the ledger."""
     try:
         charge, refunds, payment = charge_from(row), refunds_from(row), listed.payment
     except MalformedItemError:
         return False
-    if charge is None or (charge.payment_id, charge.taken_cents) != (listed.payment_id, payment.taken_cents):
+    if charge is None or charge.payment_id != listed.payment_id:
         return False
-    return payment.refunded_cents > returned_cents(refunds) or payment.disputed_cents > charge.disputed_cents
+    amounts = (payment.taken_cents, payment.refunded_cents) != (charge.taken_cents, returned_cents(refunds))
+    disputed = payment.disputed_cents > 0 if charge.dispute is None else charge.dispute.is_open
+    return amounts or disputed or (charge.state is not ChargeState.APROVADA and optional_text(row, STATUS) in FINAL)
+
+
+def _needs_no_notice(row: Item, listed: ListedPayment) -> bool:
+    """Money that went back needs nobody, and money of a failed order becomes a case. Other news still call a person."""
+    same_capture = optional_integer(row, Charge.CAPTURED) == listed.payment.taken_cents > 0
+    went_back = same_capture and listed.payment.refunded_cents >= returned_cents(refunds_from(row))
+    return went_back or optional_text(row, STATUS) in ENDED_WITHOUT_A_SALE
 
 
 def _compare(row: Item | None, listed: ListedPayment) -> Mismatch | None:

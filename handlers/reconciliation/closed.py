@@ -7,14 +7,16 @@ What the gateway says is written to the ledger. The reconciler refunds nothing: 
 
 from __future__ import annotations
 
+from contextlib import suppress
 from typing import TYPE_CHECKING, Final
 
 from handlers.common.clock import from_iso
 from handlers.order.errors import ErroInesperado, GatewayIndisponivelError
 from handlers.order.first_release import OLD_GATEWAY
 from handlers.order.gateway import PaymentState, RefundState
-from handlers.order.ledger import ChargeState
-from handlers.payments.refunds import record_refunds
+from handlers.order.ledger import NO_PAYMENT, ChargeState
+from handlers.order.status import Status
+from handlers.payments import books
 from handlers.reconciliation.decisions import keeps_money, left_open
 from handlers.reconciliation.rows import CaseReason
 
@@ -31,6 +33,8 @@ REFUND_LOOKS: Final = (1, 7, 30)
 """Days after an order was closed on which its refunds are looked at again."""
 BALANCE_DAYS: Final = 3
 """A refund that has waited so long for the shop's balance calls a person. A Pix sale settles in two business days."""
+_DISPUTE_WEEKS: Final = 26
+"""Banks decide within some three months of the shop's answer."""
 _STOCK: Final = ("estoque",)
 _MONEY: Final = ("dinheiro", "cobran", "estorno")
 """The words by which a person names what stays open. ``cobran`` fits "cobranca" and "cobrança"."""
@@ -59,23 +63,31 @@ class ClosedOrderCheck:
         reservation = self._reservations.read(row.order_id)
         if reservation is not None and reservation.is_active and not left_open(row, *_STOCK):
             return CaseReason.STOCK_IN_CLOSED_ORDER
-        return self._look_at_money(row, now, ask=ask)
+        found = self._look_at_money(row, now, ask=ask)
+        if found is None and row.charge is not None and row.charge.dispute is not None:
+            return self.follow_dispute(row, now=now) if ask else now
+        return found
 
     def refresh(self, row: ReconcilerRow) -> None:
-        """Write to the ledger what the gateway says today of the money that was taken, and of its refunds."""
+        """Write to the ledger what the gateway says of the order's payment today."""
         charge = row.charge
-        if charge is None or charge.state is not ChargeState.APROVADA:
-            return
-        ref = charge.ref(row.order_id)
-        gateway = self._gateways.by_name(row.order_id, charge.gateway)
-        payment = gateway.look_up(ref)
-        told = (charge.taken_cents, charge.disputed_cents)
-        if payment is not None and (
-            payment.state is PaymentState.CANCELLED or (payment.taken_cents, payment.disputed_cents) != told
-        ):
-            self._ledger.approve_charge(row.order_id, payment)
-        if payment is None or payment.state is not PaymentState.HELD:
-            record_refunds(row.order_id, gateway.refunds(ref), row.refunds, self._ledger)
+        if charge is not None and charge.payment_id != NO_PAYMENT:
+            gateway = self._gateways.by_name(row.order_id, charge.gateway)
+            books.refresh(row.order_id, self._ledger, gateway, undecided=row.status is Status.RECEBIDO)
+
+    def follow_dispute(self, row: ReconcilerRow, *, now: float) -> float | None:
+        """When to look again at a dispute that has not ended. The gateway's event about its end may never come."""
+        dispute = row.charge and row.charge.dispute
+        if dispute is None or not dispute.is_open:
+            return None
+        week = 7 * self._timing.day
+        if now >= dispute.recorded_at + _DISPUTE_WEEKS * week:
+            return None
+        if now >= dispute.recorded_at + week:
+            # What is found makes the order due again. If nothing can be found, next week will do.
+            with suppress(GatewayIndisponivelError, ErroInesperado):
+                self.refresh(row)
+        return now + week
 
     def _look_at_money(self, row: ReconcilerRow, now: float, *, ask: bool) -> CaseReason | float | None:
         charge = row.charge
@@ -113,7 +125,10 @@ class ClosedOrderCheck:
         self, row: ReconcilerRow, charge: LedgerCharge, gateway: PaymentGateway, following: float | None, now: float
     ) -> CaseReason | float | None:
         """A refund may fail days after the gateway called it done, or stay on its way for ever."""
-        shown = record_refunds(row.order_id, gateway.refunds(charge.ref(row.order_id)), row.refunds, self._ledger)
+        ref = charge.ref(row.order_id)
+        shown = books.record(
+            row.order_id, self._ledger, lambda _: books.Statement(refunds=gateway.refunds(ref))
+        ).refunds
         stuck = following is None and any(refund.state is RefundState.PENDENTE for refund in shown)
         if any(refund.waits_for_balance for refund in shown):
             until = from_iso(row.updated_at) + BALANCE_DAYS * self._timing.day
@@ -132,7 +147,7 @@ class ClosedOrderCheck:
                 return now + self._timing.first_look_up
             case PaymentState.HELD | PaymentState.TAKEN:
                 # Whoever closed the order named a doubt at most, not this debt.
-                self._ledger.approve_charge(row.order_id, found)
+                books.record_answer(row.order_id, found, self._ledger, gateway)
                 return CaseReason.MONEY_IN_CLOSED_ORDER
             case _:
                 self._ledger.cancel_charge(row.order_id)

@@ -44,12 +44,9 @@ class SaleCheck:
     timing: ReconcilerTiming
 
     def hear_of_payment(self, order_id: str) -> None:
-        """A reversal becomes a case at once.
-
-        The warehouse drops an order that it is refused. If the refund failed before the next round, nobody would ship.
-        """
+        """A hold becomes a case at once, not in the next round."""
         sale = self.sales.read(order_id)
-        if sale is not None and OrderState(sale.item).payment_reversed:
+        if sale is not None and OrderState(sale.item).held:
             self.check(RoundResult(), order_id, ask=False)
 
     def check(self, done: RoundResult, order_id: str, *, ask: bool) -> OrderOutcome:
@@ -110,6 +107,7 @@ class SaleCheck:
                 # It was made at the gateway, so there is no cancellation whose case it could be. An alarm tells.
                 self.rows.reschedule(row, following)
                 return OrderOutcome.REFUND_WAITS
+        following = min(filter(None, (following, self.closed_check.follow_dispute(row, now=now))), default=None)
         self.rows.reschedule(row, following)
         return OrderOutcome.SETTLED if following is None else OrderOutcome.HEALTHY
 
@@ -118,7 +116,11 @@ class SaleCheck:
     ) -> OrderOutcome:
         number = len(sale.cancellations)
         key = f"{case_key(execution)}:{number}:{reason}"
-        if not message_due(row.case, key, now=self.now()):
+        if reason is CaseReason.PAYMENT_REVERSED and (held_at := OrderState(sale.item).held_at):
+            key += f":{held_at}"  # an order can be held again
+        # A decider of release 1.0.0 closes the case of a hold, and leaves the hold.
+        unasked = reason is CaseReason.PAYMENT_REVERSED and not row.state.is_case
+        if not unasked and not message_due(row.case, key, now=self.now()):
             return OrderOutcome.HEALTHY
         # A person may have started the next attempt while we looked.
         same = not number or self.executions.of_cancellation(row.order_id, number) == execution
@@ -134,4 +136,4 @@ def _trouble(state: OrderState, execution: Execution | None) -> CaseReason | Non
         return CaseReason.REFUND_FAILED
     if sale.running or (cause and died):
         return CaseReason.CANCELLATION_STOPPED
-    return CaseReason.PAYMENT_REVERSED if state.payment_reversed else None
+    return CaseReason.PAYMENT_REVERSED if state.held or (state.held_at and sale.remaining) else None

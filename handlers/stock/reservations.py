@@ -74,6 +74,12 @@ class Reservations:
         item = self._table.read(order_id, (STATE, UNITS))
         return None if item is None else reservation_from(item, whole=False)
 
+    def awaits_restock(self, order_id: str, number: int) -> bool:
+        """Whether the order's units are sold, and those of this cancellation are not back on sale yet."""
+        item = self._table.read(order_id, (STATE, UNITS, _RESTOCKED))
+        found = None if item is None else reservation_from(item)
+        return found is None or (found.state is ReservationState.SETTLED and found.restocked < number)
+
     def settle(self, order_id: str) -> bool:
         """Sell the units of a CONFIRMADO order. False if an earlier run sold them.
 

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import TYPE_CHECKING, Final
 
 from handlers.common.clock import iso
+from handlers.common.expressions import Condition, Stored
 from handlers.common.table import Table
 from handlers.order import row
 from handlers.order.outbox import EventType, entry
+from handlers.order.paid import hold_of
 from handlers.order.shipment import Shipment, ShipmentState
 from handlers.order.state import OrderState, attributes_for
 from handlers.order.status import Status
@@ -35,22 +38,34 @@ class Shipments:
         self._now = now
 
     def read(self, order_id: str) -> OrderState | None:
-        """Enough to ask `OrderState.may_ship`; None if there is no such order."""
-        item = self._table.read(order_id, attributes_for(OrderState.may_ship))
+        """Enough to ask `OrderState.held`; None if there is no such order."""
+        item = self._table.read(order_id, attributes_for(OrderState.held))
         return None if item is None else OrderState(item)
 
-    def advance(self, order_id: str, shipment: Shipment, reported: ShipmentState, tracking_code: str | None) -> bool:
-        """Write the next state and its event. False if the shipment is no longer in the state that was read."""
-        now, known = iso(self._now()), tracking_code or shipment.tracking_code
-        event = entry(REPORTED[reported], Status.CONFIRMADO, now, **({"rastreio": known} if known else {}))
-        changes = [row.EVENTS.append(event), row.Shipment.STATE.set(reported)]
-        if tracking_code is not None:
-            changes.append(row.Shipment.TRACKING_CODE.set(tracking_code))
-        if reported is ShipmentState.DELIVERED:
-            changes.append(row.Shipment.DELIVERED_AT.set(now))
-        return self._table.write(order_id, *changes, when=row.Shipment.STATE.equals(shipment.state))
+    def advance(self, state: OrderState, before: Shipment, after: Shipment) -> bool:
+        """Write a later state or a new tracking code, and its event. False if the shipment has changed meanwhile."""
+        now, moved = iso(self._now()), after.state is not before.state
+        if moved and after.state is ShipmentState.DELIVERED:
+            after = replace(after, delivered_at=now)
+        codes = Stored({"L": [{"S": code} for code in after.tracking_codes]})
+        kind = REPORTED[after.state] if moved else EventType.TRACKING_CHANGED
+        changes = (
+            row.Shipment.STATE.set(after.state),
+            row.Shipment.TRACKING_CODE.set(after.tracking_code),
+            row.Shipment.TRACKING_CODES.set(codes if len(after.tracking_codes) > 1 else None),
+            row.Shipment.DELIVERED_AT.set(after.delivered_at),
+            row.EVENTS.append(entry(kind, Status.CONFIRMADO, now, **after.tracking())),
+            *([row.Charge.LEFT_AT.set(now)] if state.held else []),
+        )
+        return self._table.write(state.order_id, *changes, when=_unchanged(state))
 
-    def track(self, order_id: str, shipment: Shipment, tracking_code: str) -> bool:
-        """Add or correct the tracking code, without an event. False as for `advance`."""
-        tracked = row.Shipment.TRACKING_CODE.set(tracking_code)
-        return self._table.write(order_id, tracked, when=row.Shipment.STATE.equals(shipment.state))
+    def hold(self, state: OrderState) -> bool:
+        """Mark a hold whose reversal release 1.0.0 recorded, so that it becomes a case. False if the order changed."""
+        now = iso(self._now())
+        changes, events = hold_of(state, now)
+        changes += row.EVENTS.append(*events), row.CHECK_AT.set(now)
+        return self._table.write(state.order_id, *changes, when=_unchanged(state))
+
+
+def _unchanged(state: OrderState) -> Condition:
+    return row.SHIPMENT.as_in(state.item) & row.CHARGE.as_in(state.item)

@@ -24,7 +24,12 @@ if TYPE_CHECKING:
     from infra.names import Names
     from infra.settings import Settings
 
-WAREHOUSE_EVENTS: Final = (EventType.PAID, EventType.SHIPMENT_RESUMED, EventType.RETURN_REQUESTED)
+WAREHOUSE_EVENTS: Final = (
+    EventType.PAID,
+    EventType.SHIPMENT_SUSPENDED,
+    EventType.SHIPMENT_RESUMED,
+    EventType.RETURN_REQUESTED,
+)
 """What the warehouse's queue receives."""
 _HOUR: Final = 3600
 _LONGEST_RETENTION: Final = 14 * 24 * _HOUR

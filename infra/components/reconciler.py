@@ -128,7 +128,10 @@ class Reconciler(pulumi.ComponentResource):
         bus = self.stripe_bus = aws.cloudwatch.EventBus("stripe", name=source, event_source_name=source, opts=self._own)
         pattern = {
             "source": [source],
-            "detail-type": ["charge.dispute.created", "refund.created", "refund.failed", "refund.updated"],
+            "detail-type": [
+                *("charge.dispute.created", "charge.dispute.funds_withdrawn", "charge.dispute.closed"),
+                *("refund.created", "refund.failed", "refund.updated"),
+            ],
             "detail": {"data": {"object": {"payment_intent": [{"prefix": "pi_"}]}}},
         }
         rule = aws.cloudwatch.EventRule(

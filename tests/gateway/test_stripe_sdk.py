@@ -9,8 +9,9 @@ import stripe
 from stripe import params
 from typing_extensions import get_type_hints, is_typeddict
 
-from handlers.order.gateway import Method, PaymentRef
+from handlers.order.gateway import DisputeState, Method, PaymentRef
 from handlers.payments.stripe import VERSION, Stripe
+from handlers.payments.stripe_answers import dispute_from
 from infra.local.gateway.parameters import endpoint_of
 from tests.gateway.adapters import Keys
 from tests.inprocess.gateway import Pool
@@ -24,6 +25,7 @@ TYPES = {
     "GET /v1/payment_intents/{id}": params.PaymentIntentRetrieveParams,
     "GET /v1/payment_intents": params.PaymentIntentListParams,
     "POST /v1/refunds": params.RefundCreateParams,
+    "GET /v1/disputes": params.DisputeListParams,
     "GET /v1/refunds": params.RefundListParams,
 }
 
@@ -71,6 +73,7 @@ def test_every_parameter_that_we_send_has_its_type_in_the_sdk():
     adapter.capture(ref)
     adapter.refund(ref, number="1", amount_cents=90)
     adapter.refunds(ref)
+    adapter.dispute(ref)
     adapter.cancel(ref)
     list(adapter.payments_between(0, 1))
     for method, token, back in ((Method.PIX, "tok-pix", None), (Method.CARD, "tok-3ds", "https://loja.example")):
@@ -88,3 +91,12 @@ def test_every_parameter_that_we_send_has_its_type_in_the_sdk():
 )
 def test_a_parameter_that_the_sdk_would_not_take_is_found(form):
     assert misfits("POST /v1/payment_intents", form) == [form.partition("=")[0]]
+
+
+def test_of_the_sdk_s_statuses_of_a_dispute_only_one_is_unknown_to_us():
+    fields = stripe.Dispute.__annotations__
+    assert fields["amount"] is int
+    statuses = get_args(get_args(fields["status"])[0])
+    states = {status: dispute_from("p-1", [{"status": status, "amount": 1}]).state for status in statuses}
+    assert [status for status, state in states.items() if state is DisputeState.UNKNOWN] == ["prevented"]
+    assert set(states.values()) == set(DisputeState)

@@ -86,8 +86,10 @@ def compare(item):
         assert (reconciler.case_since is not None) == listed.waits, item
     if get["pago"]:
         assert not page.money.unpaid, item
-    if Shipments(client, "t", now=float).read(order_id).may_ship:
-        assert (get["pago"], get["etapa"]) == (True, "confirmado") or "entrega" in get, item
+    if get["podeEnviar"]:
+        assert (get["pago"], get["etapa"]) == (True, "confirmado"), item
+    if get["status"] == "CONFIRMADO":
+        assert Shipments(client, "t", now=float).read(order_id).held == (get["etapa"] == "em_analise"), item
     if "pagoEm" in item and on_the_list != "PENDENCIA":
         assert (get["pago"], "PedidoPago" in events) == (True, True), item
     for name, answer in ANSWERS.items():

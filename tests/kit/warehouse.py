@@ -16,6 +16,7 @@ from infra.ops.deployed_stack import DeployedStack
 from tests.kit.dynamo import FakeDynamo
 
 LOGIN = "arn:aws:sts::123456789012:assumed-role/goods/ana"
+INDEXES = {"ativas": ("estado", "ativaDesde"), "verificacoes": ("status", "verificarEm")}
 KEYS = {
     "cesta-estoque": "sku",
     "cesta-reservas": "pedidoId",
@@ -27,7 +28,7 @@ KEYS = {
 class Warehouse:
     def __init__(self, folder):
         self.file = folder / "goods.csv"
-        self.dynamo = FakeDynamo(KEYS, {name: {} for name in KEYS}, indexes={"ativas": ("estado", "ativaDesde")})
+        self.dynamo = FakeDynamo(KEYS, {name: {} for name in KEYS}, indexes=INDEXES)
         self.products = self.dynamo.tables["cesta-estoque"]
         clients = {"dynamodb": self.dynamo, "sts": SimpleNamespace(get_caller_identity=lambda: {"Arn": LOGIN})}
         self.stack = DeployedStack("prod", "us-east-1", "123456789012", clients.get)

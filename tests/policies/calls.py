@@ -85,7 +85,8 @@ def with_imports(module: str) -> set[str]:
     }
     # This one only sets a deadline, and leaves the waiting to its neighbour.
     waits = {"handlers/outage/steps.py"} if "handlers/outage/payments.py" in imported else set()
-    return {module, *imported, *waits}
+    books = {"handlers/payments/books.py"} if "handlers/payments/refunds.py" in imported else set()
+    return {module, *imported, *waits, *books}
 
 
 def _method_calls(tree: ast.AST) -> Iterator[tuple[str, str]]:

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from typing import Final
 
-from handlers.order.basket import OrderLine
+from handlers.common.expressions import Stored, item_of
+from handlers.order.basket import OrderLine, as_attribute
 from handlers.order.orders import Order
 from handlers.order.sale import Cancellation, Origin, Sale
+from handlers.order.state import OrderState
 from policies.stack import Stack
 
 # The longest name that a stack may have, and the longest region.
@@ -24,3 +26,10 @@ CANCELLED: Final = Cancellation(1, ORDER.lines, 1, True, Origin.OWNER, ORDER.cre
 SALE: Final = Sale(
     {"cancelamentos": {"L": [{"M": CANCELLED.as_item()}]}}, "p-1", ORDER.lines, 1, None, (), (CANCELLED,), ()
 )
+_CHARGE: Final = {"estado": "APROVADA", "gateway": "stripe", "pagamentoId": "pi_1", "contestadoCentavos": 1}
+_CHARGE |= dict.fromkeys(("autorizadoCentavos", "capturadoCentavos", "em", "ultimaTentativa", "chave"), 1)
+_SOLD: Final = {"pedidoId": "p-1", "status": "CONFIRMADO", "valorCentavos": 1, "cobranca": _CHARGE}
+_SOLD |= {"itens": Stored(as_attribute(ORDER.lines))}
+DISPUTED: Final = OrderState(item_of(_SOLD | {"entrega": {"estado": "LIBERADA"}}))
+HELD_UNRELEASED: Final = item_of(_SOLD | {"pendenteDesde": ORDER.created_at})
+HELD_CASE: Final = item_of({"esperaDesde": ORDER.created_at, "causa": "PAGAMENTO_REVERTIDO"})

@@ -6,7 +6,7 @@ The reconciler's calls come from whole rounds instead: test_reconciler_calls.py.
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from itertools import groupby
 from typing import TYPE_CHECKING, Any, Final, cast
 from unittest.mock import patch
@@ -20,6 +20,7 @@ from handlers.order.ledger import ChargeState, LedgerCharge
 from handlers.order.sale import ReturnRequest
 from handlers.order.shipment import Shipment, ShipmentState
 from handlers.outage.circuits import Circuit, Turn
+from handlers.payments.books import BOOKS_ATTRIBUTES, Statement, changes_for
 from infra.components.steps import STEPS
 from infra.names import step_base
 from infra.ops.deployed_stack import DeployedStack
@@ -38,7 +39,7 @@ from tests.policies.calls import (
     with_imports,
 )
 from tests.policies.requests import as_iam_sees, named, writes_of
-from tests.policies.samples import CANCELLED, ORDER, SALE
+from tests.policies.samples import CANCELLED, DISPUTED, HELD_CASE, HELD_UNRELEASED, ORDER, SALE
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
@@ -58,7 +59,7 @@ MODULES: Final = {
 CREDENTIALS: Final = {
     **dict.fromkeys(("prepare", "charge", "capture"), "cobranca"),
     **dict.fromkeys(("cancel", "refund"), "estorno"),
-    **dict.fromkeys(("look_up", "refunds", "payments_since"), "consulta"),
+    **dict.fromkeys(("look_up", "refunds", "dispute", "payments_since"), "consulta"),
 }
 """The credential that each method of the gateway uses."""
 BY_AWS: Final = {"logs:CreateLogStream", "logs:PutLogEvents", "kms:Decrypt"}
@@ -68,7 +69,7 @@ POLLING: Final = {"sqs:DeleteMessage", "sqs:GetQueueAttributes", "sqs:ReceiveMes
 ARGUMENTS: Final[Mapping[str, object]] = {
     "customer": "ana",
     "order": ORDER,
-    "sale": SALE,
+    "sale": replace(SALE, item={**SALE.item, **HELD_CASE}),
     "cancellation": CANCELLED,
     "request": ReturnRequest(ORDER.lines, ORDER.created_at, "key", "asked"),
     "lines": ORDER.lines,
@@ -79,8 +80,12 @@ ARGUMENTS: Final[Mapping[str, object]] = {
     "number": "1",
     "order_id": "p-1",
     "circuit": Circuit(),
-    "shipment": Shipment(ShipmentState.RELEASED),
-    "reported": ShipmentState.PACKING,
+    "attributes": BOOKS_ATTRIBUTES,
+    "item": DISPUTED.item,
+    "changes": changes_for(DISPUTED, DISPUTED.sale.charge, Statement(2, (Refund("1", 1, RefundState.CONCLUIDO),)), 0),
+    "state": DISPUTED,
+    "before": Shipment(ShipmentState.RELEASED),
+    "after": Shipment(ShipmentState.DISPATCHED),
     "action": CustomerAction("https://bank.example"),
     "with_token": False,
     "turn": Turn.NEW,
@@ -104,7 +109,7 @@ class Recorder:
     def get_item(self, **request: Any) -> dict[str, Any]:
         self.requests.append(("dynamodb:GetItem", request))
         if "#pagoEm" in request.get("ProjectionExpression", ""):
-            return {"Item": FREE_AND_CONFIRMED}
+            return {"Item": HELD_UNRELEASED if self.refusals else FREE_AND_CONFIRMED}
         if self.refusals or request["TableName"] != "cesta-reservas":
             return {}
         return {"Item": {"estado": {"S": "ATIVA"}, "unidades": {"M": {"sku-1": {"N": "1"}}}}}
@@ -236,14 +241,17 @@ def test_what_the_commands_read_of_an_order_is_what_people_may_read() -> None:
     assert allowed_by(ALL_ROLES["support"].policy(PROD), call)
 
 
-def test_whoever_takes_goods_in_may_do_so_and_sees_no_order(tmp_path) -> None:
+def test_whoever_takes_goods_in_may_do_so_and_sees_of_orders_only_their_cancellations(tmp_path) -> None:
     with warehouse(tmp_path) as shop:
         for price in range(1, 12):
             assert receive(shop.stack, [Goods("mug", 1, price)], f"day {price}") == 1
+        receive(shop.stack, [Goods("sku-1", 1, 1)], "other")
         shop.dynamo.page = 1
         for order in ("p-1", "p-2"):
             shop.reserve(order, "mug", 1)
-        for command in ("list", "adjust mug --count 5 --why count", "history"):
+        cancelling = {**DISPUTED.item, **SALE.item, "cancelando": {"N": "1"}, "verificarEm": {"S": "2000"}}
+        shop.dynamo.tables["cesta-pedidos"]["p-1"] = cancelling
+        for command in ("list", "adjust sku-1 --count 5 --why count", "adjust mug --count 5 --why count", "history"):
             assert shop.run(*command.split()).exit_code == 0
     policy = ALL_ROLES["goods"].policy(PROD)
     calls = [
@@ -258,4 +266,5 @@ def test_whoever_takes_goods_in_may_do_so_and_sees_no_order(tmp_path) -> None:
     assert all(allowed_by(policy, call) for call in calls)
     used = {f"{call.action} on {call.resource}: {attribute}" for call in calls for attribute in named(call)}
     assert set(granted(policy)) <= used | {f"{call.action} on {call.resource}" for call in calls}
-    assert "cesta-pedidos" not in str(policy)
+    of_orders = {line.rpartition(": ")[2] for line in granted(policy) if "cesta-pedidos" in line}
+    assert of_orders == {"pedidoId", "status", "verificarEm", "cancelamentos", "cancelando", "estoqueManual"}

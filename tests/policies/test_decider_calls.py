@@ -87,6 +87,12 @@ def calls() -> dict[str, list[Request]]:
         shop.dynamo.requests.clear()
         shop.invoke(DECIDER, "hint", {"acordar": "p-1"}, lambda _: None).start()
         made["decisor"] += _taken(shop)
+        # A hint about a Pix that has landed late.
+        shop.wait(HOUR)
+        shop.customer("pay_after_cancel")
+        shop.dynamo.requests.clear()
+        shop.invoke(DECIDER, "hint", {"acordar": "p-1"}, lambda _: None).start()
+        made["decisor"] += _taken(shop)
     return made
 
 

@@ -70,6 +70,8 @@ def test_of_stripes_events_only_the_type_and_the_payments_id_leave_their_bus(oth
     assert rule["eventBusName"] == source
     assert json.loads(rule["eventPattern"])["detail-type"] == [
         "charge.dispute.created",
+        "charge.dispute.funds_withdrawn",
+        "charge.dispute.closed",
         "refund.created",
         "refund.failed",
         "refund.updated",

@@ -71,7 +71,7 @@ BUGS = {
         "handlers.order.sale:Sale.amount_for", "* discounted //", "* goods //"
     ),
     "support restocks what has shipped": Bug(
-        "handlers.cancellation.rules:cancellation", "elif state is ShipmentState.RELEASED and origin", "elif origin"
+        "handlers.cancellation.rules:cancellation", "elif (unpacked or order.awaits_release) and origin", "elif origin"
     ),
     "the warehouse may pack a partly captured order": Bug(
         "handlers.capture_payment:_in_full", "if charge.unpaid_cents", "if False"
@@ -94,6 +94,14 @@ BUGS = {
         "handlers.reconciliation.closed:ClosedOrderCheck._look_at_money",
         "elif row.refunds and not keeps_money(row)",
         "elif False",
+    ),
+    "a capture ignores the refund that it sees": Bug(
+        "handlers.payments.books:record_answer", "(payment.refunded_cents or payment.disputed_cents)", "False"
+    ),
+    "a hold ends when packing begins": Bug(
+        "handlers.payments.books:changes_for",
+        "if state.stoppable and",
+        "if state.sale.shipment_state != 'SEPARANDO' and state.stoppable and",
     ),
     "the publisher's cursor skips an event": Bug(
         "handlers.events.relay:Relay._send", "= event.sequence", "= event.sequence + 1"

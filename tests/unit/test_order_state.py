@@ -38,7 +38,12 @@ def table(**more):
         ({"entrega": {"estado": "CANCELADA"}}, True, False),
         ({"entrega": {"estado": "LIBERADA"}, **DISPUTED}, True, False),
         ({"entrega": {"estado": "LIBERADA", "mantidaEm": "2026"}, **DISPUTED}, True, True),
-        ({"entrega": {"estado": "SEPARANDO"}, **DISPUTED}, True, True),
+        ({"entrega": {"estado": "SEPARANDO"}, **DISPUTED}, True, False),
+        (DISPUTED, True, False),
+        ({"entrega": {"estado": "SEPARANDO"}}, True, True),
+        ({"entrega": {"estado": "DESPACHADA"}}, True, False),
+        ({"migradoEm": "2026"}, True, False),
+        ({"cobranca": CHARGE | {"retidaEm": "2026"}}, False, False),
     ],
 )
 def test_when_an_order_is_paid_and_may_ship(more, paid, may_ship):

@@ -1,4 +1,4 @@
-"""Mails the customer when an order is paid, fails or is dispatched. The wording is yours to change."""
+"""Mails the customer when an order is paid, fails, is dispatched or refunded. The wording is yours to change."""
 
 import json
 import os
@@ -20,13 +20,24 @@ TEXTS = {
         "Não foi possível concluir seu pedido {order}. Qualquer valor reservado ou cobrado volta para você.",
     ),
     "PedidoDespachado": ("Pedido {order} a caminho", "Seu pedido {order} foi despachado.{tracking}"),
+    "RastreioAlterado": ("Pedido {order}: novo código de rastreio", "Seu pedido {order} tem um novo código.{tracking}"),
+    "PagamentoEstornado": (
+        "Pedido {order}: estorno",
+        "Estornamos {amount} do seu pedido {order}. O banco pode levar alguns dias para mostrar o valor.",
+    ),
 }
+REFUND_FAILED = (
+    "Pedido {order}: estorno não concluído",
+    "O estorno de {amount} do seu pedido {order} não foi concluído pelo banco. Fale com o nosso atendimento.",
+)
+REPEATED = ("RastreioAlterado", "PagamentoEstornado")
+"""Each of these is news. Of the other types an order gets one mail: one whose case is reopened fails twice."""
 
 logger = Logger()
 functions, ses = boto3.client("lambda"), boto3.client("ses")
 processor = BatchProcessor(EventType.SQS, raise_on_entire_batch_failure=False)
-# Not by eventoId: an order whose case is reopened fails twice. Kept for longer than the archive can replay.
-once = IdempotencyConfig(event_key_jmespath='[detail.pedidoId, "detail-type"]', expires_after_seconds=90 * 24 * 3600)
+# Kept for longer than the archive can replay.
+once = IdempotencyConfig(event_key_jmespath="key", expires_after_seconds=90 * 24 * 3600)
 
 
 def handler(event: dict[str, Any], context: LambdaContext) -> PartialItemFailureResponse:
@@ -37,7 +48,9 @@ def handler(event: dict[str, Any], context: LambdaContext) -> PartialItemFailure
 
 def _handle(record: SQSRecord) -> None:
     try:
-        _send(event=record.json_body)
+        event = record.json_body
+        detail, kind = event["detail"], event["detail-type"]
+        _send(event={**event, "key": [detail["eventoId" if kind in REPEATED else "pedidoId"], kind]})
     except Exception:
         logger.exception("mail not sent", message_id=record.message_id)
         raise
@@ -51,14 +64,16 @@ def _send(event: dict[str, Any]) -> bool:
     address = _address(detail)
     if address is None:
         return False
-    reais, cents = divmod(detail["valorCentavos"], 100)
+    refund = detail.get("estorno")
+    reais, cents = divmod((refund or detail)["valorCentavos"], 100)
+    texts = REFUND_FAILED if refund and refund["estado"] != "CONCLUIDO" else TEXTS[event["detail-type"]]
     subject, body = (
         text.format(
             order=detail["pedidoId"],
             amount=f"R$ {reais:_},{cents:02}".replace("_", "."),
-            tracking=f" Código de rastreio: {detail['rastreio']}" if "rastreio" in detail else "",
+            tracking=_tracking(detail),
         )
-        for text in TEXTS[event["detail-type"]]
+        for text in texts
     )
     try:
         ses.send_email(
@@ -73,6 +88,16 @@ def _send(event: dict[str, Any]) -> bool:
         # SES's own message may quote the address.
         raise RuntimeError(f"SES answered {error.response['Error']['Code']} for {detail['eventoId']}") from None
     return True
+
+
+def _tracking(detail: dict[str, Any]) -> str:
+    """Cesta cannot tell a corrected code from a second parcel's, so the others are named too."""
+    if "rastreio" not in detail:
+        return ""
+    others = ", ".join(code for code in detail.get("rastreios", ()) if code != detail["rastreio"])
+    return f" Código de rastreio: {detail['rastreio']}" + (
+        f"\nOutros códigos já informados: {others}" if others else ""
+    )
 
 
 def _address(detail: dict[str, Any]) -> str | None:

@@ -17,6 +17,7 @@ from infra.local.gateway import customer, parameters
 from infra.local.gateway.answers import BROKEN, UNAVAILABLE, Answer, RefusedError, no_such
 from infra.local.gateway.keys import IdempotencyKeys
 from infra.local.gateway.payments import (
+    CHARGED_BACK,
     HOLD_SECONDS,
     Payment,
     Refund,
@@ -25,6 +26,7 @@ from infra.local.gateway.payments import (
     canceled,
     captured,
     changed,
+    dispute_json,
     payment_json,
     refund_json,
     refunded,
@@ -137,10 +139,13 @@ class Gateway:
             except RefusedError as refused:
                 return refused.answer
 
-    def dispute(self, payment_id: str) -> None:
-        """The customer takes a captured payment back through the bank."""
+    def dispute(self, payment_id: str, status: str = "needs_response", amount: int = 0) -> None:
+        """The customer disputes a captured payment, or ``amount`` of it. Called again, the dispute gets that status."""
         with self._lock:
-            self._payments[payment_id] = changed(self._payment(payment_id), disputed=True)
+            payment = self._payment(payment_id)
+            self._payments[payment_id] = changed(
+                payment, disputed=True, dispute_status=status, dispute_amount=amount or payment.dispute_amount
+            )
 
     def advance(self, seconds: float) -> float:
         """Move the clock ahead; the time it shows."""
@@ -284,7 +289,7 @@ class Gateway:
         if not payment.captured:
             message = "This PaymentIntent does not have a successful charge to refund."
             raise RefusedError(400, message, code="charge_not_refundable", param="payment_intent")
-        if payment.disputed:
+        if payment.disputed and payment.dispute_status in CHARGED_BACK:
             message = f"Charge {payment.charge_id} has been charged back; cannot issue a refund."
             raise RefusedError(400, message, code="charge_disputed")
         left = payment.captured - refunded(self._refunds_of(payment.payment_id))
@@ -330,6 +335,9 @@ class Gateway:
             if object_id not in self._refunds:
                 raise no_such("refund", object_id, status=404, param="id")
             return self._shown_refund(self._refunds[object_id])
+        if endpoint == "GET /v1/disputes":
+            asked = [one for one in self._payments.values() if given.get("payment_intent") in (None, one.payment_id)]
+            return _page("/v1/disputes", [dispute_json(one) for one in map(self._now_at, asked) if one.disputed], given)
         if endpoint == "GET /v1/refunds":
             payment_id = given.get("payment_intent")
             refunds = [one for one in self._refunds.values() if payment_id in (None, one.payment_id)]

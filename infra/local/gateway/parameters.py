@@ -54,6 +54,7 @@ _ENDPOINTS: Final[Mapping[str, Mapping[str, str]]] = {
     "GET /v1/payment_intents/{id}": _PAYMENT,
     "GET /v1/payment_intents": _LIST,
     "GET /v1/account": {},
+    "GET /v1/disputes": {**_LIST, "payment_intent": r".+"},
     "GET /v1/refunds/{id}": {},
     "GET /v1/refunds": {**_LIST, "payment_intent": r".+"},
 }

@@ -18,6 +18,8 @@ if TYPE_CHECKING:
 
 HOLD_SECONDS: Final = 7 * 24 * 3600
 """How long a bank keeps money for us that we have not taken."""
+CHARGED_BACK: Final = ("needs_response", "under_review", "lost")
+"""While a dispute has one of these statuses, the bank has the money and nothing can be refunded."""
 DISPUTE_SECONDS: Final = 24 * 3600
 """After so long a customer who disputes a purchase does it."""
 
@@ -54,7 +56,9 @@ class Payment:
     charge_created: float = 0
     captured: int = 0
     captured_at: float | None = None
-    disputed: bool = False
+    disputed: bool = False  # it stays when the dispute has ended
+    dispute_status: str = "needs_response"
+    dispute_amount: int = 0  # 0 is all that was captured
     canceled_at: float | None = None
     cancellation_reason: str | None = None
     locked: bool = False  # a confirmation is running
@@ -170,6 +174,33 @@ def _charge_json(payment: Payment, refunds: Sequence[Refund]) -> dict[str, objec
         "payment_method_details": details,
         "refunded": returned >= (payment.captured or payment.amount),
         "status": "failed" if payment.refusal else "pending" if payment.status == "processing" else "succeeded",
+    }
+
+
+def dispute_json(payment: Payment) -> dict[str, object]:
+    """The payment's dispute as Stripe shows it."""
+    return {
+        "id": payment.payment_id.replace("pi_", "dp_"),
+        "object": "dispute",
+        "amount": payment.dispute_amount or payment.captured,
+        "balance_transactions": [],
+        "charge": payment.charge_id,
+        "created": int(payment.captured_at or payment.created),
+        "currency": "brl",
+        "enhanced_eligibility_types": [],
+        "evidence": {"enhanced_evidence": {}},
+        "evidence_details": {
+            "enhanced_eligibility": {},
+            "has_evidence": False,
+            "past_due": False,
+            "submission_count": 0,
+        },
+        "is_charge_refundable": payment.dispute_status not in CHARGED_BACK,
+        "livemode": False,
+        "metadata": {},
+        "payment_intent": payment.payment_id,
+        "reason": "general",
+        "status": payment.dispute_status,
     }
 
 

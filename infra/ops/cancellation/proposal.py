@@ -38,6 +38,7 @@ class Proposal:
 
     sale: Sale
     cancellation: Cancellation
+    restock: bool = False  # as asked. Only the decider knows whether a warehouse vouches for an unpacked order
 
     @property
     def effects(self) -> list[Effect]:
@@ -53,7 +54,7 @@ class Proposal:
         """Write it down. It does nothing if the order changes before the decider reaches it."""
         one = self.cancellation
         units = tuple((line.sku, line.quantity) for line in one.lines)
-        answer = Answer(Choice.CANCEL, by, why, origin, units=units, restock=one.restock)
+        answer = Answer(Choice.CANCEL, by, why, origin, units=units, restock=self.restock)
         entry = Entry(self.sale.order_id, OrderState(self.sale.item).version, one.amount_cents)
         return submit(stack, answer, "cancel", (entry,), key=key)
 
@@ -69,17 +70,19 @@ def read_sale(stack: DeployedStack, order_id: str) -> Sale:
 def propose(sale: Sale, units: Mapping[str, int], *, restock: bool = False) -> Proposal:
     """No ``units`` means everything left. Raises `CaseRefusedError`."""
     try:
-        return Proposal(
-            sale, rules.cancellation(sale, rules.CancelRequest(Origin.SUPPORT, "", units, restock), host.now())
-        )
+        request = rules.CancelRequest(Origin.SUPPORT, "", units, restock)
+        return Proposal(sale, rules.cancellation(sale, request, host.now()), restock)
     except rules.NotCancellableError as error:
         raise CaseRefusedError(error.obstacle, sale.order_id) from None
 
 
 def _money(after: Sale) -> Iterator[Effect]:
     charge, owed = after.charge, after.owed_cents
-    if charge is None or charge.disputed_cents:
-        yield Effect("no_refund" if charge is None else "disputed")
+    if charge is None:
+        yield Effect("no_refund")
+        return
+    if charge.dispute is not None and charge.dispute.stands:
+        yield Effect("disputed" if owed or not charge.dispute.is_known else "disputed_enough")
         return
     refund = 0 if charge.gateway == OLD_GATEWAY else min(owed, charge.kept_cents(after.refunds))
     if refund or not owed:

@@ -11,6 +11,7 @@ from handlers.common.table import optional_text, text
 from handlers.deciding.cancellations import CAUSES
 from handlers.deciding.decisions import Choice
 from handlers.order import row
+from handlers.order.cases import SaleCause
 from handlers.order.errors import CobrancaIndefinidaError, GatewayIndisponivelError
 from handlers.order.status import Status
 from handlers.reconciliation.rows import CaseReason
@@ -66,6 +67,8 @@ class Case:
     """What somebody wrote who settled the order before, so that nobody pays the same debt again."""
     owed: int = 0
     """Centavos that its cancellations have yet to give back."""
+    dispatched: bool = False
+    """Whether the warehouse dispatched it although it was held."""
 
     @property
     def after_sale(self) -> bool:
@@ -101,6 +104,7 @@ def case_from(state: OrderState, units: int) -> Case:
         money=money,
         units=units,
         owed=state.sale.owed_cents if state.sale_cause else 0,
+        dispatched=state.sale_cause is SaleCause.REVERSED and state.left_while_held,
         by=clean(optional_text(item, row.DECIDED_BY) or ""),
         why=clean(optional_text(item, row.DECIDED_WHY) or ""),
         settled=clean(json_object(optional_text(item, row.SETTLEMENT)).get("justificativa", "")),
@@ -199,7 +203,9 @@ def plan(cases: Sequence[Case], choice: Choice, *, sold: bool = False) -> list[S
 
 def _steps(case: Case, choice: Choice, *, sold: bool) -> Iterator[Step]:
     confirmed, money = case.status is Status.CONFIRMADO, int(case.amount > 0)
-    if case.after_sale:
+    if case.dispatched:
+        yield Step("close_dispatched", 1, case.amount)
+    elif case.after_sale:
         yield Step("cancel_again" if choice is Choice.RETRY else f"close_{case.cause}", 1, case.amount)
     elif choice is Choice.SETTLE:
         yield Step("paid_by_hand", money, case.amount)

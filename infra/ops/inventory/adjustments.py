@@ -11,6 +11,10 @@ from handlers.common.clock import iso
 from handlers.common.expressions import Attribute
 from handlers.common.table import integer, optional_text, text
 from handlers.common.transaction import attempts, write_together
+from handlers.order import row
+from handlers.order.sale import cancellations_from
+from handlers.order.status import Status
+from handlers.reconciliation.rows import OrderIndex
 from handlers.stock.balances import BALANCE, SKU
 from handlers.stock.reservations import Reservations, ReservationState
 from infra.ops.errors import OpsError
@@ -150,14 +154,28 @@ def _on_hand(stack: DeployedStack, sku: str) -> tuple[int, int]:
             for order, one in found.items()
             if one and (one.is_active or (order in held and one.state is ReservationState.SETTLED))
         }
-        reads.append((free, held))
+        reads.append((free, dict(_coming_back(stack, reservations, sku)) | held))
         if reads[-_QUIET_READS:] == [reads[-1]] * _QUIET_READS:
-            first_free, first_held = reads[0]
-            if free + sum(held.values()) != first_free + sum(first_held.values()):
+            (first_free, first_held), reserved = reads[0], sum(reads[-1][1].values())
+            if free + reserved != first_free + sum(first_held.values()):
                 break
-            return free, sum(held.values())
+            return free, reserved
         host.sleep(_PAUSE_SECONDS)
     raise _moving(sku)
+
+
+def _coming_back(stack: DeployedStack, reservations: Reservations, sku: str) -> Iterator[tuple[str, int]]:
+    """Units on the shelf that a running cancellation will put back on sale, by order. They count as reserved."""
+    # The reconciler looks at every running cancellation again within a day.
+    due = row.STATUS.equals(Status.CONFIRMADO) & row.CHECK_AT.at_most(iso(host.now() + 24 * 3600))
+    for order in stack.orders.find_keys(OrderIndex.CHECKS, due):
+        item = stack.orders.read(order, (row.CANCELLATIONS, row.CANCELLING, row.STOCK_BY_HAND)) or {}
+        last = cancellations_from(item)[-1] if row.CANCELLING in item else None
+        if last is None or not last.restock or optional_text(item, row.STOCK_BY_HAND) == str(last.number):
+            continue
+        units = sum(line.quantity for line in last.lines if line.sku == sku)
+        if units and reservations.awaits_restock(order, last.number):
+            yield order, units
 
 
 def _moving(sku: str) -> OpsError:

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Final
 from handlers.common.table import has, integer, optional_integer
 from handlers.order import row
 from handlers.order.gateway import Method, RefundState
-from handlers.order.ledger import method_from, refunds_from
+from handlers.order.ledger import dispute_from, method_from, refunds_from
 from handlers.order.sale import cancellations_from
 from handlers.order.status import Status, StepName
 from infra.ops.orders.timeline import moment
@@ -105,6 +105,8 @@ def _money(order: Order, lines: Sequence[Line]) -> Iterator[Entry]:
         yield Entry(code, back, moment(refund.recorded_at), times=times)
     if disputed := optional_integer(item, row.Charge.DISPUTED):
         yield Entry("disputed", -disputed)
+    elif dispute := dispute_from(item):
+        yield Entry("inquiry" if dispute.stands else "dispute_ended", at=moment(dispute.recorded_at))
     if tries and money.code in {"held", "not_refunded"}:
         yield Entry("refund_tried" if money.charged else "set_free_tried", at=undone_at, times=tries)
 

@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
 from handlers.order import row
 from handlers.order.cases import SaleCause
+from handlers.order.status import Status
+from handlers.warehouse.shipments import REPORTED
 from infra.ops.orders.order import Units, units_of
-from infra.ops.orders.tell import CustomerScript, tell
+from infra.ops.orders.tell import CustomerScript, tell, with_shipment
 
 if TYPE_CHECKING:
     from handlers.order.sale import Sale
@@ -47,20 +49,34 @@ def cancellations_of(state: OrderState) -> list[CancellationView]:
 
 def verdict_after_sale(state: OrderState) -> str:
     """Empty if nothing happened."""
-    if state.sale_cause is not None:
-        return "payment_reversed" if state.sale_cause is SaleCause.REVERSED else "cancel_stuck"
+    if state.sale_cause not in {None, SaleCause.REVERSED}:
+        return "cancel_stuck"
+    # A hold's case opens a moment after the sagas have ended.
+    held = state.held_at and state.status is Status.CONFIRMADO and state.at_rest and state.saga_ended
+    if state.sale_cause is SaleCause.REVERSED or (held and state.sale.remaining):
+        return "reversed_dispatched" if state.left_while_held else "payment_reversed"
     if row.CANCELLATIONS not in state.item and row.RETURNS not in state.item:
         return ""
     sale = state.sale
-    if sale.running or sale.awaits_return:
+    if sale.running or sale.awaited:
         return "cancelling" if sale.running else "return_requested"
     return "" if not sale.cancellations else "partly_cancelled" if sale.remaining else "cancelled"
 
 
 def tell_after_sale(verdict: str, sale: Sale, money: Money) -> CustomerScript:
-    """What the customer may know."""
-    if verdict in {"payment_reversed", "return_requested"}:
-        return tell(verdict, money)
+    """What the customer may know: what was cancelled, where the rest is, and what is to come back."""
+    told = _of_cancellations(sale, money) if sale.cancellations else tell(verdict, money)
+    if verdict == "payment_reversed":
+        return replace(told, then=tell(verdict, money).then)
+    if sale.awaited:
+        told = replace(told, facts=(*told.facts, "awaited"))
+    if not sale.remaining:
+        return told
+    rest = ("the_rest",) if sale.cancellations and sale.shipment_state in REPORTED else ()
+    return with_shipment(replace(told, facts=(*told.facts, *rest)), sale.shipment)
+
+
+def _of_cancellations(sale: Sale, money: Money) -> CustomerScript:
     facts = tell("partly_cancelled" if sale.remaining else "cancelled", money).facts
     if sale.by_hand_cents:
         facts += ("repaid_by_hand",)

@@ -12,13 +12,14 @@ from handlers.common.json_text import json_object
 from handlers.common.table import integer, optional_text, text
 from handlers.order import row
 from handlers.order.errors import refused_lines
+from handlers.order.ledger import dispute_from
 from handlers.order.status import ENDED_WITHOUT_A_SALE, Status, StepName
 from handlers.order.waiting import Wait
 from infra.ops.orders.accounts import money_account, stock_account
 from infra.ops.orders.cancellations import CancellationView, cancellations_of, tell_after_sale, verdict_after_sale
 from infra.ops.orders.history import ASKING, UNNAMED
 from infra.ops.orders.money import open_at_old_gateway, pay_by
-from infra.ops.orders.order import Pending
+from infra.ops.orders.order import Pending, units_of
 from infra.ops.orders.tell import tell, with_shipment
 from infra.ops.orders.timeline import timeline
 from infra.ops.orders.way_taken import way_taken
@@ -93,6 +94,14 @@ class NextStep:
 
 
 @dataclass(frozen=True)
+class DisputeView:
+    """``code`` is GET's ``contestacao.estado``."""
+
+    code: str
+    amount: int
+
+
+@dataclass(frozen=True)
 class ExecutionView:
     """One execution of the order."""
 
@@ -145,12 +154,16 @@ class OrderView:
     """Centavos that they have yet to give back."""
     express_at: datetime | None = None
     """When it entered the Express lane. What it did there is in none of `executions`."""
+    dispute: DisputeView | None = None
+    awaited: Sequence[Units] = ()
+    """What the customer asked to return, and has not come back."""
 
     @property
     def facts(self) -> dict[str, Any]:
         """What sentences about the order may name."""
         return {
             "amount": self.amount,
+            "awaited": list(self.awaited),
             "cancelled": [line for one in self.cancellations for line in one.lines],
             "owed": self.owed,
             "repaid": sum(one.repaid_by_hand for one in self.cancellations),
@@ -169,7 +182,7 @@ def describe(order: Order, stack: DeployedStack, now: datetime | None = None) ->
     """Everything to say of the order. Later versions may add keys; they never rename one."""
     state, seen_at = order.state, now or datetime.fromtimestamp(host.now(), UTC)
     reason, waiting, verdict = _reason(order), _waiting(order), _verdict(order)
-    lines = timeline(order)
+    lines, dispute = timeline(order), dispute_from(state.item)
     option = "" if stack.is_local else f" -s {stack.name}"
     following = _next_after_sale(order, option) or _next_step(order, option)
     # An execution that died leaves its mark behind, and needs a decision.
@@ -211,6 +224,7 @@ def describe(order: Order, stack: DeployedStack, now: datetime | None = None) ->
         stock_account=stock_account(order, lines),
         shipment=order.shipment,
         express_at=order.express_at,
+        dispute=dispute and DisputeView(dispute.state.value, dispute.amount_cents),
     )
     return _after_sale(view, order)
 
@@ -232,6 +246,7 @@ def _after_sale(view: OrderView, order: Order) -> OrderView:
         stock=replace(view.stock, code=stock),
         cancellations=cancellations_of(order.state),
         owed=sale.owed_cents,
+        awaited=units_of(sale.awaited),
     )
 
 
@@ -367,13 +382,27 @@ def _message(cause: object, order_id: str) -> str:
 # --- The next step ---------------------------------------------------------------------------------------------------
 
 
+_HELD: Final = frozenset({"payment_reversed", "reversed_dispatched"})
+
+
 def _next_after_sale(order: Order, stack: str) -> NextStep | None:
     rest, verdict = f'{order.order_id} --by NAME --why "..." --dry-run{stack}', verdict_after_sale(order.state)
+    dispute = dispute_from(order.state.item)
+    if (
+        dispute
+        and dispute.is_open
+        and order.status is Status.CONFIRMADO
+        and order.state.at_rest
+        and order.sold
+        and verdict not in _HELD
+    ):
+        return NextStep("follow", "dispute_refunded" if order.money.refunded else "dispute")
     if order.status is Status.CONFIRMADO and order.money.refunded and not verdict and not order.waiting:
         return NextStep("follow", "refunded_outside", f"cesta cancel {rest}")
     return {
         "cancel_stuck": NextStep("decide", verdict, f"cesta cases retry {rest}") if order.waiting else None,
         "payment_reversed": NextStep("decide", verdict, f"cesta cancel {rest}"),
+        "reversed_dispatched": NextStep("decide", verdict, f"cesta cases close {rest}"),
         "return_requested": NextStep("follow", verdict, f"cesta cancel {rest}"),
         "cancelling": None if order.waiting else NextStep("wait", "running", f"cesta order {order.order_id}{stack}"),
     }.get(verdict)
@@ -399,7 +428,7 @@ def _next_step(order: Order, stack: str) -> NextStep:
         if nothing_to_capture:
             return NextStep("decide", "resume_to_collect", retry) if order.waiting else NextStep("follow", "collect")
         if not order.holds_stock:
-            return NextStep("follow", "dispute") if order.money.code == "disputed" else NextStep("none", "all_well")
+            return NextStep("none", "all_well")
         return (
             NextStep("decide", "decide_take" if order.money.unpaid else "decide_settle", retry)
             if order.waiting

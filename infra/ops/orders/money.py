@@ -121,12 +121,15 @@ def _approved(state: OrderState, amount: int, payment: str) -> Money:
 
 
 def _taken(state: OrderState, taken: int, payment: str) -> Money:
-    if optional_integer(state.item, Charge.DISPUTED):
-        return Money("refunded", "disputed", taken, taken, 0, payment)
     returned = dict.fromkeys(RefundState, 0)
     for refund in refunds_from(state.item):
         returned[refund.state] += refund.amount_cents
     done, under_way = returned[RefundState.CONCLUIDO], returned[RefundState.PENDENTE]
+    if disputed := optional_integer(state.item, Charge.DISPUTED):
+        code = "disputed_refunding" if under_way else "disputed_refunded" if done else "disputed"
+        return Money(
+            "refunded" if disputed + done + under_way >= taken else "charged", code, taken, taken, done, payment
+        )
     if done >= taken:
         return Money("refunded", "refunded", taken, taken, done, payment)
     if done + under_way >= taken:

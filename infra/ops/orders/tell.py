@@ -47,6 +47,7 @@ _BY_VERDICT: Final[Mapping[str, CustomerScript]] = {
     **dict.fromkeys(("cancelling", "cancelled", "cancel_stuck"), CustomerScript(("cancelled", "money"))),
     "partly_cancelled": CustomerScript(("partly_cancelled", "money")),
     "payment_reversed": CustomerScript(("confirmed", "money"), "we_call"),
+    "reversed_dispatched": CustomerScript(("confirmed", "money")),
     "return_requested": CustomerScript(("return_requested", "money")),
     "closed": CustomerScript(("closed", "money"), asked=("why_closed",)),
 }
@@ -56,7 +57,9 @@ _BY_MONEY: Final[Mapping[str, CustomerScript]] = {
     ),
     "refunded": _BACK,
     "refunding": _BACK,
-    "disputed": CustomerScript(("undone", "money"), "order_again"),
+    **dict.fromkeys(
+        ("disputed", "disputed_refunding", "disputed_refunded"), CustomerScript(("undone", "money"), "order_again")
+    ),
     "declined_outro_cartao": _DECLINED,
     "declined_saldo": _DECLINED,
     "declined_dados": _DECLINED,

@@ -14,7 +14,7 @@ from handlers.common.table import Item, integer, optional_integer, optional_text
 from handlers.order import row
 from handlers.order.gateway import Method
 from handlers.order.ledger import refunds_from
-from handlers.order.outbox import entries
+from handlers.order.outbox import EventType, entries
 from handlers.order.sale import cancellations_from, returns_from
 from handlers.order.status import FINAL, Status, StepName
 from handlers.reconciliation.rows import CASE_ORIGIN
@@ -203,6 +203,7 @@ def _dated_steps(order: Order, entered: datetime) -> Iterator[Line]:
 
 def _warehouse(item: Item) -> Iterator[Line]:
     codes: dict[str | None, str] = {kind: state.name.lower() for state, kind in REPORTED.items()}
+    codes |= {EventType.TRACKING_CHANGED: "tracking_changed", EventType.SHIPMENT_SUSPENDED: "suspended"}
     for entry in entries(item):
         if code := codes.get(optional_text(entry, row.Event.TYPE)):
             yield Line(_time(entry, row.Event.AT), "warehouse", code)

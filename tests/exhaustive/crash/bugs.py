@@ -19,6 +19,7 @@ from handlers.order.errors import ErroInesperado, GatewayIndisponivelError
 from handlers.order.gateway import Payment, PaymentRef, PaymentState, RefundState
 from handlers.order.ledger import ChargeState, LedgerCharge, PaymentLedger
 from handlers.order.orders import Orders
+from handlers.payments.books import record_refund
 from handlers.payments.refunds import MoneyState
 from handlers.payments.stripe import Stripe
 from handlers.reconciliation.rows import ReconcilerRows
@@ -107,9 +108,11 @@ def _captures_anything() -> AbstractContextManager[Any]:
 def _refunds_without_a_look() -> AbstractContextManager[Any]:
     numbers = itertools.count(1)
 
-    def give_back(order_id: str, charge: LedgerCharge, _known: Any, ledger: Any, gateway: Any) -> MoneyState:
+    def give_back(
+        order_id: str, charge: LedgerCharge, _known: Any, _shown: Any, ledger: Any, gateway: Any
+    ) -> MoneyState:
         refund = gateway.refund(charge.ref(order_id), number=str(next(numbers)), amount_cents=charge.taken_cents)
-        ledger.record_refund(order_id, refund)
+        record_refund(order_id, refund, ledger)
         if refund.state is RefundState.FALHOU:
             raise ErroInesperado(order_id, refund.problem)
         return MoneyState.REFUNDED

@@ -191,6 +191,14 @@ def test_the_customer_gets_each_mail_once_even_if_the_archive_is_replayed(stack,
     assert all(mail["To"] == ["ana@example.com"] for mail in mails())
     assert all(words in str(mails()) for words in ("R$ 140,00", "rastreio: AA1BR"))
 
+    for code in ("AA2BR", "AA3BR", "AA2BR"):
+        assert bench.front_door.report_shipment(sold, {"estado": "DESPACHADA", "rastreio": code}).status == 200
+    refund = {"pedidoId": sold, "eventoId": f"{sold}:99", "estorno": {"estado": "CONCLUIDO", "valorCentavos": 2500}}
+    entry = {"EventBusName": bus, "Source": "cesta.pedidos", "DetailType": "PagamentoEstornado"}
+    events.put_events(Entries=[{**entry, "Detail": json.dumps(refund)}])
+    bench.wait("six mails", lambda: len(mails()) == 6 or None, seen)
+    assert all(words in str(mails()) for words in ("rastreio: AA2BR", "rastreio: AA3BR", "Estornamos R$ 25,00"))
+
     broken = {"detail-type": "PedidoPago", "detail": {"pedidoId": "broken", "eventoId": "broken:3"}}
     batch = json.dumps({"Records": [{"messageId": "m", "body": json.dumps(broken)}]})
     for _ in range(2):  # a failure is not remembered as a mail sent

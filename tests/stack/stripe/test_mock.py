@@ -49,6 +49,15 @@ def test_stripe_takes_every_request_we_make_and_the_simulator_answers_as_stripe_
     assert [listed.payment_id for listed in gateway.payments_since(0)] == [payment_id]
 
 
+@pytest.mark.parametrize("status", ["warning_needs_response", "needs_response", "won", "lost"])
+def test_stripe_lists_a_payments_disputes_as_the_simulator_does(mock, status):
+    scene = Scene()
+    gateway = stripe_on(HeldToStripe(Pool(lambda: scene), mock), lambda: scene.now, scene.sleep)
+    ref = PaymentRef("p-1", scene.authorised("p-1", card="tok-debito"), AMOUNT, key=1)
+    scene.gateway.dispute(ref.payment_id, status, 90)
+    assert gateway.dispute(ref).amount_cents == 90
+
+
 def waiting(mock, method, token):
     scene = Scene()
     pool = HeldToStripe(Pool(lambda: scene), mock)

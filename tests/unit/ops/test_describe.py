@@ -377,7 +377,8 @@ def test_a_refund_without_an_answer_says_how_often_it_was_tried() -> None:
 
 
 def test_a_payment_that_the_bank_took_back_is_somebody_s_task() -> None:
-    view = view_of(Story("CONFIRMADO", row={"cobranca": {**CHARGED, "contestadoCentavos": 14_000}}))
+    disputed = {**CHARGED, "ultimaTentativa": 0, "chave": 1, "contestadoCentavos": 14_000}
+    view = view_of(Story("CONFIRMADO", row={"cobranca": disputed}))
     assert (view.next.code, view.money_account.total) == ("dispute", Entry("paid", 0))
 
 

@@ -14,7 +14,9 @@ from handlers.order.orders import OrderSummary
 from handlers.order.state import OrderState
 from handlers.order.status import Status
 from tests.inprocess.functions import ORDERS
+from tests.inprocess.scene import Scene
 from tests.inprocess.scene import charge as ledger_charge
+from tests.inprocess.scene import charge as stored_charge
 from tests.kit import contract
 from tests.world.api.client import TOKEN, URL, ApiClient
 
@@ -72,7 +74,7 @@ def test_each_state_has_its_stage_and_its_message_as_the_contract_says(
 @pytest.mark.parametrize("charge", [None, *ChargeState])
 def test_every_order_has_a_message_that_is_true_about_its_money(status: Status, charge: ChargeState | None) -> None:
     tried = LedgerCharge(charge, "stripe", "pi_1", 1, 0, 0, 0, 1) if charge is not None else None
-    state = OrderState({"status": {"S": status}, **({"cobranca": {"M": {"estado": {"S": charge}}}} if charge else {})})
+    state = OrderState(Scene().order(status=status, **({"cobranca": stored_charge(charge)} if charge else {})))
     text = message(OrderSummary("p-1", state, "", "", None, tried))
     assert text.endswith(".")
     if "Nada foi cobrado" in text:

@@ -12,7 +12,6 @@ from tests.kit.shop import TOTAL, GatewayDown, Waiting
 pytestmark = pytest.mark.usefixtures("offered")
 
 
-@pytest.mark.xfail(strict=True, raises=AssertionError, reason="a refund before the capture is recorded goes unnoticed")
 def test_a_pix_refunded_before_the_next_look_is_not_packed(shop):
     shop.place(Waiting())
     shop.wait(5 * MINUTE)
@@ -26,7 +25,6 @@ def test_a_pix_refunded_before_the_next_look_is_not_packed(shop):
     assert shop.pack()["estado"] != "SEPARANDO"
 
 
-@pytest.mark.xfail(strict=True, raises=AssertionError, reason="a refund before the capture is recorded goes unnoticed")
 @pytest.mark.parametrize("order", [Waiting(), Order(card_token="tok-debito"), Order()], ids=["pix", "debit", "credit"])
 def test_a_payment_refunded_while_its_order_waits_for_the_gateway_is_not_packed(shop, order):
     def from_the_moment_the_money_is_taken(request):
@@ -48,7 +46,6 @@ def test_a_payment_refunded_while_its_order_waits_for_the_gateway_is_not_packed(
     assert shop.pack()["estado"] != "SEPARANDO"
 
 
-@pytest.mark.xfail(strict=True, raises=AssertionError, reason="the warehouse is refused, and nobody is told")
 def test_an_order_captured_and_refunded_in_the_dashboard_is_a_case_again_after_its_retry(shop):
     shop.sell("tok-captura-indisponivel")
     shop.gateway._trouble = lambda *_: None
@@ -64,7 +61,6 @@ def test_an_order_captured_and_refunded_in_the_dashboard_is_a_case_again_after_i
     assert shop.case
 
 
-@pytest.mark.xfail(strict=True, raises=AssertionError, reason="GET says that a disputed order may ship")
 def test_get_does_not_say_ship_while_support_and_the_warehouse_are_told_not_to(shop):
     shop.sell("tok-contestado")
     shop.wait(DAY)
@@ -74,7 +70,6 @@ def test_get_does_not_say_ship_while_support_and_the_warehouse_are_told_not_to(s
     assert (shop.get()["etapa"], shop.get().get("podeEnviar")) == ("em_analise", False)
 
 
-@pytest.mark.xfail(strict=True, raises=AssertionError, reason="a dispute opens no case once packing has begun")
 def test_a_dispute_while_the_order_is_packed_is_a_case(shop):
     shop.sell("tok-contestado")
     shop.pack()
@@ -84,7 +79,6 @@ def test_a_dispute_while_the_order_is_packed_is_a_case(shop):
     assert shop.case
 
 
-@pytest.mark.xfail(strict=True, raises=AssertionError, reason="the money is kept, and GET says that none was charged")
 def test_a_pix_paid_after_its_order_was_cancelled_is_refunded_or_a_case(shop):
     shop.place(Waiting())
     shop.hint(desistir=True)
@@ -96,7 +90,6 @@ def test_a_pix_paid_after_its_order_was_cancelled_is_refunded_or_a_case(shop):
     assert shop.kept == 0 or shop.case
 
 
-@pytest.mark.xfail(strict=True, raises=AssertionError, reason="no event tells of a refund made at the gateway")
 def test_a_payment_that_was_taken_back_is_announced(shop):
     bus = Bus(shop)
     shop.sell()

@@ -25,7 +25,6 @@ def sell_and_ship(shop, *states):
         assert shop.pack(state)["estado"] == state
 
 
-@pytest.mark.xfail(strict=True, raises=AssertionError, reason="the message tells only of the cancellation")
 def test_a_short_pick_does_not_hide_that_the_rest_is_on_its_way(shop):
     sell_and_ship(shop, "SEPARANDO")
     shop.warehouse_cancels(COFFEE)
@@ -34,7 +33,6 @@ def test_a_short_pick_does_not_hide_that_the_rest_is_on_its_way(shop):
     assert re.search("despachad|caminho", shop.get()["mensagem"])
 
 
-@pytest.mark.xfail(strict=True, raises=AssertionError, reason="the first unit that comes back hides the open return")
 def test_half_a_return_is_still_awaited(shop):
     sell_and_ship(shop, "SEPARANDO", "DESPACHADA", "ENTREGUE")
     assert shop.cancel() == "AGUARDANDO_DEVOLUCAO"
@@ -43,7 +41,6 @@ def test_half_a_return_is_still_awaited(shop):
     assert "evolução" in shop.get()["mensagem"]
 
 
-@pytest.mark.xfail(strict=True, raises=AssertionError, reason="the dispute hides the refund")
 def test_an_order_that_was_refunded_and_then_disputed_shows_both(shop):
     shop.sell("tok-contestado")
     shop.cancel()
@@ -74,7 +71,6 @@ def test_the_cancel_form_begins_with_what_the_customer_asked_to_return(shop):
     assert dict(form) == {"sku-abc": "0", "sku-cafe": "1"}
 
 
-@pytest.mark.xfail(strict=True, raises=AssertionError, reason="the event has what the ledger knew, which is nothing")
 def test_a_cancellation_announces_what_it_refunds_of_an_order_that_looked_unpaid(shop):
     shop.fault_of = lambda call: Moment.ANSWER_LOST if call.name == CAPTURE else None
     shop.sell()
@@ -83,7 +79,6 @@ def test_a_cancellation_announces_what_it_refunds_of_an_order_that_looked_unpaid
     assert done["cancelamento"]["valorCentavos"] == shop.payment["refunded"] == TOTAL
 
 
-@pytest.mark.xfail(strict=True, raises=AssertionError, reason="the order still looks unpacked, so it is refunded")
 def test_a_customer_cannot_cancel_what_shipped_after_the_warehouse_was_switched_off(shop):
     ana, body = customer("ana"), {name: value for name, value in Order().body().items() if name != "pedidoId"}
     order_id = answer_of(send(shop, "/pedidos", body, key="k", caller=ana))[1]["pedidoId"]
@@ -95,7 +90,6 @@ def test_a_customer_cannot_cancel_what_shipped_after_the_warehouse_was_switched_
     assert (answer, shop.kept, shop.stock_now()[0]) == ("fale-com-a-loja", TOTAL, 8)
 
 
-@pytest.mark.xfail(strict=True, raises=AssertionError, reason="the count and the cancellation both add the units")
 def test_a_count_does_not_add_the_units_of_a_running_cancellation_twice(shop):
     add_table(shop, shop.target.tables["movements"], "movimentoId")
     shop.sell()

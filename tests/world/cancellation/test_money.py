@@ -117,10 +117,8 @@ def test_a_disputed_order_is_not_packed_and_its_cancellation_refunds_nothing(sho
     assert shop.case == ("payment_reversed", 0)
     assert "do not ship" in shop.text()
     shop.support_cancels()
-    assert (shop.case, shop.times(REFUND)) == (("cancel_refund", 0), 0)
-    shop.decide(Choice.CLOSE)
     shop.rounds()
-    assert (shop.back, shop.case, shop.states) == ((0, 3), None, ["CONCLUIDO"])
+    assert (shop.back, shop.case, shop.states, shop.times(REFUND)) == ((0, 3), None, ["CONCLUIDO"], 0)
 
 
 def test_the_audit_records_a_dashboard_refund_which_is_shown_and_not_paid_again(shop):

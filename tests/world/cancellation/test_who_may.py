@@ -35,7 +35,7 @@ def test_before_packing_money_and_stock_go_back_and_nothing_ships(shop):
         TOTAL,
     ]
     assert shop.back == (TOTAL, 3)
-    assert shop.events == ["PedidoPago", "CancelamentoAceito", "CancelamentoConcluido"]
+    assert shop.events == ["PedidoPago", "CancelamentoAceito", "PagamentoEstornado", "CancelamentoConcluido"]
     assert "Order p-1: Cancelled" in shop.text()
     shop.rounds(after=31 * DAY)
     assert "verificarEm" not in shop.order_row
@@ -137,7 +137,10 @@ def test_only_support_cancels_an_order_of_an_earlier_release(shop):
     del shop.order_row["pagoEm"], shop.order_row["eventos"]
     assert shop.cancel() == "fale-com-a-loja"
     assert shop.support_cancels(restock=True) is Progress.DONE
-    assert (shop.back, shop.events) == ((TOTAL, 3), ["CancelamentoAceito", "CancelamentoConcluido"])
+    assert (shop.back, shop.events) == (
+        (TOTAL, 3),
+        ["CancelamentoAceito", "PagamentoEstornado", "CancelamentoConcluido"],
+    )
 
 
 def test_another_customer_is_turned_away_from_both_routes(shop):

@@ -162,14 +162,15 @@ def test_giving_up_after_a_lost_answer_voids_what_can_be_voided(card, end):
     end(shop)
 
 
-def test_a_payment_after_the_cancellation_stays_failed_and_the_audit_calls_a_person():
+def test_a_payment_after_the_cancellation_is_not_sold_and_calls_a_person_once():
     shop = Shop(PIX)
     shop.expired()
     shop.customer("pay_after_cancel")
     shop.hints.append({"acordar": "p-1"})
     shop.wait(HOUR)
     shop.invoke(CONCILIADOR, "audit", {"source": AUDIT_SOURCE}, lambda _: None).start()
-    assert shop.wait(MINUTE) == "FALHOU_COMPENSADO"
+    shop.rounds()
+    assert (shop.wait(MINUTE), shop.case[0]) == ("REQUER_INTERVENCAO_HUMANA", "late_money")
     assert ["p-1" in message.body for message in shop.sqs.queues[HUMAN].messages] == [True]
 
 

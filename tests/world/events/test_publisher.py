@@ -43,7 +43,7 @@ def decided(shop, choice):
         ({"faults": UNCONFIRMED}, UNDONE),
         ({"faults": {"ConfirmarPedido": "depois"}}, SOLD),
         ({"faults": {"EfetivarReserva": "depois:2"}}, SOLD),
-        ({"card_token": "tok-debito", "faults": UNCONFIRMED}, UNDONE),
+        ({"card_token": "tok-debito", "faults": UNCONFIRMED}, [*UNDONE[:2], "PagamentoEstornado", "PedidoFalhou"]),
         ({"units": {"sku-zerado": 1}}, ["PedidoRecebido", "PedidoFalhou"]),
     ],
 )
@@ -73,6 +73,8 @@ def test_a_free_order_is_paid_and_names_its_customer(shop, bus):
         "ocorridoEm": shop.order_row["pagoEm"]["S"],
         "itens": [{"sku": "sku-abc", "quantidade": 2, "precoCentavos": 7000}],
         "valorCentavos": 0,
+        "freteCentavos": 0,
+        "descontoCentavos": 14000,
         "comprador": customer_code("ana"),
     }
 
@@ -140,7 +142,7 @@ def test_a_dispute_of_an_order_from_before_the_upgrade_ships_nothing(shop, bus, 
     shop.reconcile()
     assert shop.order_row["cobranca"]["M"]["contestadoCentavos"] != {"N": "0"}
     shop.step("EfetivarReserva")
-    assert bus.kinds() == []
+    assert bus.kinds() == ["PagamentoContestado"]
     assert "entrega" not in shop.order_row
 
 

@@ -93,7 +93,6 @@ def test_a_bad_report_gets_a_problem_and_changes_nothing(shop, state, more, prob
     assert shop.tables == before
 
 
-@pytest.mark.xfail(strict=True, raises=AssertionError, reason="no event has a tracking code that was corrected")
 def test_a_corrected_tracking_code_is_published(shop, bus):
     report(shop, "SEPARANDO")
     for code in ("AB000000011BR", "AB000000022BR"):

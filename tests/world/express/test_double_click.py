@@ -8,7 +8,6 @@ from tests.inprocess.world import Order
 from tests.kit.shop import UNDONE, Shop
 
 
-@pytest.mark.xfail(strict=True, raises=AssertionError, reason="a late record of the authorisation opens a case")
 @pytest.mark.usefixtures("offered")
 def test_a_double_click_and_giving_up_make_no_case():
     shop = Shop(express=True, interleaved=True)

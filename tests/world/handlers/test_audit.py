@@ -120,12 +120,18 @@ def test_a_gateway_is_counted_as_long_as_an_order_may_still_take_or_return_money
 
 
 @pytest.mark.parametrize(
-    ("status", "found"),
-    [(Status.REQUER_INTERVENCAO_HUMANA, {}), (Status.FALHOU_COMPENSADO, {ORDER: Mismatch.OTHER_PAYMENT})],
+    ("status", "found", "state"),
+    [
+        (Status.REQUER_INTERVENCAO_HUMANA, {}, "INICIADA"),
+        (Status.FALHOU_COMPENSADO, {}, "APROVADA"),  # the next round makes a case of it
+        (Status.RESOLVIDO_MANUALMENTE, {ORDER: Mismatch.OTHER_PAYMENT}, "APROVADA"),
+    ],
 )
-def test_an_authorisation_whose_answer_was_lost_differs_only_once_its_order_has_ended(scene, status, found):
+def test_an_authorisation_whose_answer_was_lost_is_recorded_once_its_order_has_ended(scene, status, found, state):
     scene.order(status=status, cobranca=charge("INICIADA", scene.authorised()))
     assert audit(scene) == found
+    assert scene.order_row["cobranca"]["M"]["estado"] == {"S": state}
+    assert ("verificarEm" in scene.order_row) == (state == "APROVADA")
 
 
 # --- More than one run ---

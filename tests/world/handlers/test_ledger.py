@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from handlers.domain import wiring
-from handlers.order.gateway import Payment, PaymentState, Refund, RefundState, Refusal
+from handlers.order.gateway import Payment, PaymentState, Refusal
 from handlers.order.ledger import ChargeState, LedgerCharge, PaymentLedger
 from handlers.order.status import Status
 from tests.inprocess.scene import AMOUNT, CARD, ORDER, Scene, charge, refunds
@@ -61,11 +61,7 @@ def begin_refund(ledger: PaymentLedger) -> bool:
     return ledger.begin_refund(ORDER, number="1", amount_cents=AMOUNT)
 
 
-def record_refund(ledger: PaymentLedger) -> bool:
-    return ledger.record_refund(ORDER, Refund("1", AMOUNT, RefundState.CONCLUIDO))
-
-
-WRITES = (begin, repeat, hold, take, refuse, cancel, doubt, begin_refund, record_refund)
+WRITES = (begin, repeat, hold, take, refuse, cancel, doubt, begin_refund)
 
 
 @pytest.mark.parametrize(
@@ -80,7 +76,6 @@ WRITES = (begin, repeat, hold, take, refuse, cancel, doubt, begin_refund, record
         (cancel, Status.COMPENSANDO, {"begun", "held", "cancelled"}),
         (doubt, Status.RECEBIDO, {"begun"}),
         (begin_refund, Status.COMPENSANDO, {"held", "taken"}),
-        (record_refund, Status.COMPENSANDO, {"begun", "held", "taken", "refused", "cancelled"}),
     ],
 )
 @pytest.mark.parametrize("name", CHARGES)

@@ -1,0 +1,157 @@
+"""Records what the gateway says about a payment: its capture, its refunds and its dispute, whatever the order's status.
+
+Steps, hints, the gateway's events and the audit all come here. One write has the news, its events, the hold that it
+causes and the reconciler's next look, so no crash can leave an order refunded and free to ship.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING, Final
+
+from handlers.common.clock import iso
+from handlers.order import row
+from handlers.order.errors import ConflitoTransitorioError, ErroInesperado
+from handlers.order.gateway import Dispute, DisputeState, PaymentState, ReadsDisputes, RefundState
+from handlers.order.ledger import ChargeState, dispute_changes, refund_change, refunded_cents
+from handlers.order.outbox import EventType, entry
+from handlers.order.paid import hold_of
+from handlers.order.state import OrderState, attributes_for
+from handlers.order.status import FINAL, Status
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator
+
+    from mypy_boto3_dynamodb.type_defs import AttributeValueTypeDef
+
+    from handlers.common.expressions import Change
+    from handlers.order.gateway import Payment, PaymentGateway, PaymentRef, Refund
+    from handlers.order.ledger import LedgerCharge, PaymentLedger
+
+BOOKS_ATTRIBUTES: Final = attributes_for(OrderState.held, row.EVENTS)
+"""What `record` reads."""
+_ATTEMPTS: Final = 4
+
+
+@dataclass(frozen=True)
+class Statement:
+    """What the gateway says of money that was taken. What it leaves out stays as the ledger has it."""
+
+    taken_cents: int = 0
+    refunds: tuple[Refund, ...] = ()
+    dispute: Dispute | None = None
+    may_be_old: bool = False  # it was not asked for after the row was read
+
+
+def record(order_id: str, ledger: PaymentLedger, ask: Callable[[LedgerCharge], Statement]) -> Statement:
+    """Write what is news in the gateway's statement, and return the statement.
+
+    The gateway is asked after the row was read, and again if the row changed. So an old answer never replaces a newer.
+    """
+    for _ in range(_ATTEMPTS):
+        item = ledger.read_item(order_id, BOOKS_ATTRIBUTES)
+        charge = None if item is None else OrderState(item).sale.charge
+        if item is None or charge is None:
+            raise ErroInesperado(order_id, "the gateway has a payment that its ledger lacks; check the gateway's panel")
+        said = ask(charge)
+        changes = changes_for(OrderState(item), charge, said, ledger.now())
+        if not changes or ledger.write_unless_changed(item, changes):
+            return said
+    raise ConflitoTransitorioError(order_id, "its payment changed in the ledger just now; try again")
+
+
+def record_answer(order_id: str, payment: Payment, ledger: PaymentLedger, gateway: PaymentGateway) -> bool:
+    """The answer to an authorisation or a capture. False as for `PaymentLedger.approve_charge`."""
+    if payment.state is PaymentState.TAKEN and (payment.refunded_cents or payment.disputed_cents):
+        record_taken(order_id, payment, ledger, gateway)
+        return True
+    # Nearly every sale: there is nothing to compare, so nothing is read.
+    return ledger.approve_charge(order_id, payment)
+
+
+def record_taken(order_id: str, payment: Payment, ledger: PaymentLedger, gateway: PaymentGateway) -> Statement:
+    """A payment that was just seen captured, with its refunds and its dispute."""
+    return record(order_id, ledger, lambda charge: _statement(charge.ref(order_id), charge, payment, gateway))
+
+
+def record_refund(order_id: str, refund: Refund, ledger: PaymentLedger) -> None:
+    """The answer to a request for a refund."""
+    record(order_id, ledger, lambda _: Statement(refunds=(refund,), may_be_old=True))
+
+
+def refresh(order_id: str, ledger: PaymentLedger, gateway: PaymentGateway, *, undecided: bool = False) -> None:
+    """Look the payment up. While the charge step is ``undecided``, an authorisation is that step's to record."""
+
+    def ask(charge: LedgerCharge) -> Statement:
+        payment = gateway.look_up(ref := charge.ref(order_id))
+        if payment is not None and payment.state is PaymentState.TAKEN:
+            said = _statement(ref, charge, payment, gateway)
+            # An adapter that cannot read disputes tells of their end only by no longer showing them.
+            over = charge.dispute if said.dispute is None and not payment.disputed_cents else None
+            return replace(said, dispute=replace(over, state=DisputeState.CLOSED)) if over and over.is_open else said
+        approved = charge.state is ChargeState.APROVADA
+        news = PaymentState.CANCELLED if approved else None if undecided else PaymentState.HELD
+        if payment is not None and payment.state is news:
+            ledger.approve_charge(order_id, payment)
+        return Statement()
+
+    record(order_id, ledger, ask)
+
+
+def _statement(ref: PaymentRef, charge: LedgerCharge, payment: Payment, gateway: PaymentGateway) -> Statement:
+    disputed = payment.disputed_cents > 0 or charge.dispute is not None
+    dispute = gateway.dispute(ref) if disputed and isinstance(gateway, ReadsDisputes) else None
+    if dispute is None and payment.disputed_cents and (charge.dispute is None or not charge.dispute.is_known):
+        dispute = Dispute(DisputeState.UNKNOWN, payment.disputed_cents)
+    return Statement(payment.taken_cents, gateway.refunds(ref), dispute)
+
+
+def changes_for(state: OrderState, charge: LedgerCharge, said: Statement, now: float) -> list[Change]:
+    """The write that records the statement; nothing if it has no news."""
+    before, at = state.sale, iso(now)
+    known = {refund.number: refund for refund in before.refunds}
+    refunds = [one for one in said.refunds if _is_news(one, known.get(one.number), may_be_old=said.may_be_old)]
+    changes = [refund_change(refund, now) for refund in refunds]
+    events = list(_refund_events(state.status, known, refunds, at))
+    if said.taken_cents > charge.taken_cents:
+        # Also over a decline or a void: money that was taken is never lost track of.
+        changes += row.Charge.STATE.set(ChargeState.APROVADA), row.Charge.CAPTURED.set(said.taken_cents)
+        charge = replace(charge, taken_cents=said.taken_cents)
+    if (dispute := said.dispute) is not None:
+        if dispute != charge.dispute:
+            events.append(entry(EventType.DISPUTED, state.status, at, contestacao=dispute.as_json()))
+        # Release 1.0.0 writes only the amount, and always the whole.
+        if (dispute, dispute.taken_back(charge.taken_cents)) != (charge.dispute, charge.disputed_cents):
+            changes += dispute_changes(dispute, charge.taken_cents, now)
+        charge = replace(charge, dispute=dispute)
+    after = replace(before, charge=charge, refunds=tuple((known | {one.number: one for one in refunds}).values()))
+    newly_reversed = after.reversals - before.reversals
+    if newly_reversed:
+        # Whoever said to ship did not know of this.
+        changes.append(row.Charge.KEPT_AT.remove())
+    if state.stoppable and (newly_reversed or state.held):
+        hold, suspended = hold_of(state, at)
+        changes, events = changes + hold, events + suspended
+    if not changes:
+        return []
+    look = [row.CHECK_AT.set(at)] if state.status in FINAL else []
+    return [*changes, *look, row.UPDATED_AT.set(at), *([row.EVENTS.append(*events)] if events else [])]
+
+
+def _is_news(refund: Refund, known: Refund | None, *, may_be_old: bool) -> bool:
+    if known is None or known.state is RefundState.INICIADO:
+        return True
+    return not may_be_old and (refund.state, refund.no_balance) != (known.state, known.no_balance)
+
+
+def _refund_events(
+    status: Status, known: dict[str, Refund], news: list[Refund], at: str
+) -> Iterator[AttributeValueTypeDef]:
+    """One for each refund that has arrived, and for each that failed after it was announced."""
+    total = refunded_cents(tuple(known.values()))
+    for refund in news:
+        arrived = refund.state is RefundState.CONCLUIDO
+        if arrived != (refund.number in known and known[refund.number].state is RefundState.CONCLUIDO):
+            total += refund.amount_cents if arrived else -refund.amount_cents
+            told = {"id": refund.number, "estado": refund.state, "valorCentavos": refund.amount_cents}
+            yield entry(EventType.REFUNDED, status, at, estorno=told, estornadoCentavos=total)
