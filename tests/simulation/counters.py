@@ -198,6 +198,21 @@ def shipped_although_reversed(order):
 
 
 @state
+def held_before_it_was_called_paid(order):
+    return order.case == "payment_reversed" and not order.shown["pago"]
+
+
+@state
+def dispatched_although_held(order):
+    return order.case == "payment_reversed" and order.dispatched
+
+
+@state
+def dispute_won(order):
+    return order.shown.get("contestacao", {}).get("estado") == "GANHA"
+
+
+@state
 def event_published_twice(order):
     return len({one["detail"]["eventoId"] for one in order.events}) < len(order.events)
 

@@ -44,6 +44,16 @@ def _refuse_the_warehouse(order, evidence):
     order.shown["entrega"], order.purchase.refused_at = {"estado": "LIBERADA"}, 1
 
 
+def _announce_a_dispute_before_the_release(order, _):
+    detail = {**order.events[0]["detail"], "eventoId": "forged", "contestacao": {"estado": "ABERTA"}}
+    order.events.append({"detail-type": "PagamentoContestado", "detail": detail})
+
+
+def _report_an_unheard_code(order, _):
+    order.purchase.codes.append("unheard")
+    order.shown.setdefault("entrega", {})
+
+
 def _set(name, value, of=lambda order: order):
     return lambda order, _: setattr(of(order), name, value)
 
@@ -92,7 +102,12 @@ FORGERIES = {
     "cesta_order_shows_what_get_shows": _show(etapa="cancelado"),
     "nobody_is_told_that_kept_money_was_not_charged": _show(mensagem="Pedido cancelado. Nada foi cobrado."),
     "a_dispute_that_was_heard_of_is_shown": _reverse,
-    "get_does_not_say_ship_what_is_held": _set("case", "payment_reversed"),
+    "get_does_not_say_ship_what_is_held": _show(etapa="em_analise"),
+    "a_reversal_that_comes_in_time_holds_the_order": _announce_a_dispute_before_the_release,
+    "a_dispute_is_told_as_it_is": _show(contestacao={"estado": "GANHA", "valorCentavos": 1}),
+    "get_says_ship_exactly_what_is_paid_and_has_not_left": _show(podeEnviar=True, pago=False),
+    "no_tracking_code_is_lost_or_brought_back": _report_an_unheard_code,
+    "the_amounts_in_an_event_add_up": lambda order, _: order.events[0]["detail"].update(freteCentavos=-1),
     "its_status_is_announced": _fail,
     "an_event_s_id_has_one_content": lambda order, _: order.events.append({**order.events[0], "source": "other"}),
     "it_is_announced_as_paid_once_if_it_is": _show(pago=False),

@@ -80,6 +80,8 @@ class Purchase:
     reversals: list = field(default_factory=list)
     settled_in_dashboard: bool = False  # its authorisation was captured or voided there
     parcel: Parcel | None = None
+    codes: list = field(default_factory=list)  # tracking codes that got a 200, each once
+    dispute_end: str = ""  # Stripe's word
     refused_at: float | None = None  # the warehouse, with a 409
 
     @property
@@ -157,6 +159,15 @@ class Order:
     @property
     def disputed(self):
         return any(payment["disputed"] for payment in self.payments)
+
+    @property
+    def dispute_stands(self):
+        """Until Cesta says that it has learnt of its end."""
+        return self.disputed and self.shown.get("contestacao", {}).get("estado") not in ("GANHA", "ENCERRADA")
+
+    @property
+    def dispatched(self):
+        return self.shown.get("entrega", {}).get("estado") in ("DESPACHADA", "ENTREGUE")
 
     @property
     def waited(self):

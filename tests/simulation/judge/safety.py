@@ -7,6 +7,7 @@ from collections import Counter
 from tests.simulation.judge.rules import rule, shop_rule
 
 _ENDED = ("CONFIRMADO", "FALHOU_SEM_RESERVA", "FALHOU_COMPENSADO", "RESOLVIDO_MANUALMENTE")
+_OVER = ("GANHA", "ENCERRADA")
 _DEFECT = re.compile(r"\b(Attribute|Assertion|Key|Index|Name|Type|Value|Setting|MalformedItem)Error\b|ValidationExc")
 
 # --- Money ---
@@ -29,7 +30,7 @@ def only_a_confirmed_order_is_captured(order, evidence):
 def a_failed_order_keeps_no_money(order, evidence):
     kept = order.held + order.captured - order.refunded
     by_hand = "settle" in order.purchase.decisions and order.shown["status"] == "RESOLVIDO_MANUALMENTE"
-    if not order.confirmed and kept and not (order.case or order.called or order.disputed or by_hand):
+    if not order.confirmed and kept and not (order.case or order.called or order.dispute_stands or by_hand):
         yield f"it is {order.shown['status']} with {kept} of its customer's money, and nobody knows"
 
 
@@ -50,7 +51,7 @@ def no_more_is_refunded_than_was_cancelled(order, evidence):
 def what_was_cancelled_is_refunded(order, evidence):
     by_hand = sum(one["repaid_by_hand"] for one in order.described["cancellations"])
     owed = min(_cancelled_worth(order), order.captured) - order.refunded - by_hand
-    if order.confirmed and owed > 0 and not order.case and not order.disputed:
+    if order.confirmed and owed > 0 and not order.case and not order.dispute_stands:
         yield f"the shop still keeps {owed} for goods that were cancelled, and nobody knows"
 
 
@@ -114,12 +115,40 @@ def nothing_ships_that_was_taken_back_before_it_was_called_paid(order, evidence)
 
 
 @rule
+def a_reversal_that_comes_in_time_holds_the_order(order, evidence):
+    """By the order of its events: before PedidoPago, or while a warehouse has it. No other reversal holds it."""
+    disputes = [one for one in order.announced("PagamentoContestado") if one["contestacao"]["estado"] not in _OVER]
+    in_full = [one for one in order.announced("PagamentoEstornado") if one["estornadoCentavos"] == order.captured]
+    reversed_at = min((one["sequencia"] for one in (*disputes, *in_full)), default=None)
+    if not order.confirmed or reversed_at is None or order.shown["cancelamentos"]:
+        return
+    paid_at, left_at = (_first(order, *kinds) for kinds in (("PedidoPago",), ("PedidoDespachado", "PedidoEntregue")))
+    in_the_warehouse = "entrega" in order.shown and paid_at < reversed_at < left_at
+    if in_the_warehouse and not order.announced("EntregaSuspensa"):
+        yield "its payment was reversed while the warehouse had it, and the warehouse was not told to stop"
+    if (in_the_warehouse or reversed_at < paid_at) and not order.case and "close" not in order.purchase.decisions:
+        yield "its payment was reversed in time, and no case is open"
+    too_late = "entrega" not in order.shown and paid_at < reversed_at and "close" not in order.purchase.decisions
+    if too_late and order.case == "payment_reversed":
+        yield "it is held, although no warehouse reports on it and it was announced as paid before"
+
+
+def _first(order, *kinds):
+    return min((one["sequencia"] for kind in kinds for one in order.announced(kind)), default=float("inf"))
+
+
+@rule
 def the_warehouse_is_not_refused_in_silence(order, evidence):
-    released = order.shown.get("entrega", {}).get("estado") == "LIBERADA"
+    released = order.shown.get("entrega", {}).get("estado") in ("LIBERADA", "SEPARANDO")
     # Once the setting is off, there is no warehouse to report.
     listens = all(evidence.notes.setting("warehouse", order.purchase.began_at, float("inf")))
-    if order.purchase.refused_at and released and listens and not order.case:
-        yield "the warehouse was told not to pack it, it stays LIBERADA, and no case is open"
+    if order.purchase.refused_at and released and listens and not order.case and not _resumed(order):
+        yield "the warehouse was told not to pack it, it is not dispatched, and no case is open"
+
+
+def _resumed(order):
+    """Whether the warehouse, which had begun to pack, was told to go on."""
+    return order.shown["entrega"]["estado"] == "SEPARANDO" and order.announced("EntregaRetomada")
 
 
 @rule

@@ -19,7 +19,7 @@ def cesta_order_shows_what_get_shows(order, evidence):
         ("captured", described["money"]["charged"], shown["pagoCentavos"]),
         ("refunded", described["money"]["refunded"], shown["estornadoCentavos"]),
     ):
-        if ours != theirs and not order.case and not (what == "refunded" and order.disputed):
+        if ours != theirs and not order.case:
             yield f"{what} is {ours} in `cesta order`, and {theirs} in GET"
 
 
@@ -37,14 +37,69 @@ def a_dispute_that_was_heard_of_is_shown(order, evidence):
     undisturbed = not evidence.faults.get("gateway event") and all(
         one.scope == "one order" for one in evidence.troubles
     )
-    if heard and undisturbed and order.confirmed and order.described["money"]["code"] != "disputed" and not order.case:
+    if heard and undisturbed and order.confirmed and not order.described["dispute"] and not order.case:
         yield f"its payment is disputed, and `cesta order` says {order.described['money']['code']}"
 
 
 @rule
+def a_dispute_is_told_as_it_is(order, evidence):
+    shown, heard = (
+        order.shown.get("contestacao"),
+        [one["contestacao"] for one in order.announced("PagamentoContestado")],
+    )
+    if heard[-1:] != ([shown] if shown else []):
+        yield f"GET shows the dispute {shown}, and listeners last heard {heard[-1:]}"
+    ends = {"GANHA": "won", "PERDIDA": "lost", "ENCERRADA": "warning_closed"}
+    if shown and shown["estado"] != "DESCONHECIDA":
+        amounts = [one.cents for one in order.purchase.reversals if one.kind == "dispute"] or [order.captured]
+        if shown["valorCentavos"] not in amounts or ends.get(shown["estado"], "") not in (
+            "",
+            order.purchase.dispute_end,
+        ):
+            yield f"GET shows the dispute {shown}, and it is about {amounts} and {order.purchase.dispute_end or 'open'}"
+
+
+@rule
 def get_does_not_say_ship_what_is_held(order, evidence):
-    if order.case == "payment_reversed" and order.shown["pago"] and order.shown["etapa"] == "confirmado":
+    shown = order.shown
+    if (
+        order.case == "payment_reversed"
+        and not order.dispatched
+        and (shown["podeEnviar"] or shown["etapa"] != "em_analise")
+    ):
         yield "its payment was reversed and it is a case, and GET says that it may ship"
+    if order.confirmed and shown["etapa"] == "em_analise" and not order.case:
+        yield "it is confirmed and em_analise, and no case is open"
+
+
+@rule
+def get_says_ship_exactly_what_is_paid_and_has_not_left(order, evidence):
+    shown = order.shown
+    waiting = shown["pago"] and shown["etapa"] == "confirmado" and not order.dispatched
+    # After a cancellation, a full refund may be just what the cancellation was worth.
+    in_full = 0 < order.captured <= shown["estornadoCentavos"] and not shown["cancelamentos"]
+    taken_back = in_full or ("contestacao" in shown and order.dispute_stands)
+    if shown["podeEnviar"] and (not waiting or (taken_back and "close" not in order.purchase.decisions)):
+        yield "podeEnviar is true, and it is unpaid, cancelled, dispatched, disputed or refunded"
+    if waiting and not shown["podeEnviar"] and not order.purchase.reversals and not order.disputed:
+        yield "podeEnviar is false, and it is paid and has not left"
+
+
+@rule
+def no_tracking_code_is_lost_or_brought_back(order, evidence):
+    codes = order.purchase.codes
+    if lost := set(codes) - {one["detail"].get("rastreio") for one in order.events}:
+        yield f"no event has the tracking codes {lost}"
+    if codes and (shown := order.shown["entrega"].get("rastreio")) != codes[-1]:
+        yield f"the newest tracking code is {codes[-1]}, and GET shows {shown}"
+
+
+@rule
+def the_amounts_in_an_event_add_up(order, evidence):
+    for detail in (one["detail"] for one in order.events):
+        goods = sum(line["quantidade"] * line["precoCentavos"] for line in detail["itens"])
+        if goods + detail["freteCentavos"] - detail["descontoCentavos"] != detail["valorCentavos"]:
+            yield f"the lines, freight and discount of {detail['eventoId']} are not its total"
 
 
 @rule
@@ -85,10 +140,12 @@ def each_cancellation_is_announced_once(order, evidence):
 
 @rule
 def listeners_hear_of_every_refund(order, evidence):
-    cancelled = sum(one["cancelamento"]["valorCentavos"] for one in order.announced("CancelamentoAceito"))
-    heard = order.announced("PagamentoEstornado") or order.shown["estornadoCentavos"] <= cancelled
-    if order.confirmed and not heard and not order.case:
-        yield f"{order.shown['estornadoCentavos']} are refunded, and the events tell of {cancelled}"
+    events = order.announced("PagamentoEstornado")
+    added = sum(
+        one["estorno"]["valorCentavos"] * (1 if one["estorno"]["estado"] == "CONCLUIDO" else -1) for one in events
+    )
+    if {added, events[-1]["estornadoCentavos"] if events else 0} != {order.shown["estornadoCentavos"]}:
+        yield f"{order.shown['estornadoCentavos']} are refunded, and the events tell of {added}"
 
 
 def _settled_by_hand(order):

@@ -4,6 +4,7 @@ from functools import partial
 
 from handlers.customer_wait.hints import HINT
 from handlers.reconciliation.decisions import GATEWAY_SOURCE
+from infra.local.gateway.answers import Answer
 from tests.inprocess.functions import CONCILIADOR, DECIDER
 from tests.inprocess.world import HOUR, MINUTE
 from tests.simulation.judge.evidence import Reversal
@@ -37,10 +38,23 @@ def settle_a_hold_in_the_dashboard(shop, dice):
 @move("disputes", per_order=0.1)
 def dispute(shop, dice):
     purchase, payment = _pick(shop, lambda one: _kept(one) > 0 and not shop.gateway.payment(one["id"]).disputed)
-    shop.gateway.dispute(payment["id"])
-    shop.tell(f"the customer of {purchase.name} disputes the payment")
-    purchase.reversals.append(Reversal(shop.now, "dispute", _kept(payment), whole=True))
-    _announce(shop, payment["id"], purchase.reversals[-1])
+    inquiry, cents = dice.random() < 0.2, dice.choice((payment["captured"], payment["captured"], 50))
+    shop.gateway.dispute(payment["id"], "warning_needs_response" if inquiry else "needs_response", cents)
+    shop.tell(f"the customer of {purchase.name} {'questions' if inquiry else 'disputes'} {cents} of the payment")
+    purchase.reversals.append(reversal := Reversal(shop.now, "dispute", cents, whole=True))
+    _announce(shop, payment["id"], reversal)
+    if end := dice.choice(("", "warning_closed" if inquiry else "won", "lost")):
+        shop.sleep(dice.choice((MINUTE, HOUR, 6 * HOUR)) * dice.random())
+        shop.gateway.dispute(payment["id"], end)
+        shop.tell(f"the dispute of {purchase.name} ends as {end}")
+        purchase.dispute_end, reversal.whole = end, end == "lost"
+        _announce(shop, payment["id"])
+
+
+@setup("keys that read no disputes")
+def refuse_to_show_disputes(shop, dice):
+    ask, refusal = shop.gateway.request, Answer(403, {"error": {"type": "invalid_request_error"}})
+    shop.gateway.request = lambda method, path, *rest: refusal if path == "/v1/disputes" else ask(method, path, *rest)
 
 
 def _pick(shop, suits):

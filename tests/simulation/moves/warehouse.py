@@ -12,7 +12,7 @@ from tests.simulation.moves.stock import some_units
 @setup()
 def listen(shop, dice):
     def hear(event):
-        if event["detail-type"] in ("PedidoPago", "EntregaRetomada"):
+        if event["detail-type"] in ("PedidoPago", "EntregaSuspensa", "EntregaRetomada"):
             order_id = event["detail"]["pedidoId"]
             shop.meanwhile(f"parcel of {order_id}", partial(_handle, shop, order_id))
 
@@ -37,15 +37,19 @@ def _pack(shop, dice, purchase):
         shop.tell(f"the warehouse may not pack {purchase.name}: {answer['type']}")
     elif answer["estado"] == "SEPARANDO" and purchase.parcel is None:
         _note_parcel(shop, purchase, {line["sku"]: line["quantidade"] for line in answer["itens"]}, reported=True)
-        for state in ("DESPACHADA", "ENTREGUE")[: dice.randint(0, 2)]:
+        for state in ("DESPACHADA", "DESPACHADA", "DESPACHADA", "ENTREGUE")[: dice.choice((0, 1, 1, 3, 4))]:
             shop.sleep(dice.uniform(0, HOUR))
-            _report(shop, purchase, state, rastreio="AA123456785BR")
+            if purchase.refused_at and not purchase.codes and dice.random() < 0.5:
+                return  # otherwise the parcel had left already
+            # A code is corrected, a second parcel leaves, or an old report comes again.
+            code = dice.choice(("AA123456785BR", "AB000000011BR"))
+            if _report(shop, purchase, state, rastreio=code)[0] == 200 and code not in purchase.codes:
+                purchase.codes.append(code)
 
 
 def _ship_by_get(shop, purchase):
     shown = shop.get(purchase)
-    refunded = 0 < shown["pagoCentavos"] <= shown["estornadoCentavos"]
-    if shown["pago"] and shown["etapa"] == "confirmado" and not refunded and purchase.parcel is None:
+    if shown["podeEnviar"] and purchase.parcel is None:
         units = dict(purchase.units)
         for line in (line for one in shown["cancelamentos"] for line in one["itens"]):
             units[line["sku"]] -= line["quantidade"]
