@@ -80,11 +80,11 @@ def _silence_is_cancelled() -> AbstractContextManager[Any]:
 
 
 def _approves_whatever_was() -> AbstractContextManager[Any]:
-    def approve(self: Any, order_id: str, payment: Payment) -> bool:
+    def approve(self: Any, order_id: str, payment: Payment, _when: Any) -> bool:
         changes = row.Charge.STATE.set("APROVADA"), row.Charge.CAPTURED.set(payment.taken_cents)
         return self._table.write(order_id, *changes, when=row.CHARGE.exists)
 
-    return patch.object(PaymentLedger, "approve_charge", approve)
+    return patch.object(PaymentLedger, "_approve", approve)
 
 
 def _captures_anything() -> AbstractContextManager[Any]:
