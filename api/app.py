@@ -307,7 +307,8 @@ def _admission() -> Admission | None:
     if not charge_wait_seconds():
         return None
     first_gateway = settings.required(environment.GATEWAYS).split(",")[0]
-    return Admission(repositories.marks(), repositories.circuits(), first_gateway, host.now, logger)
+    marks, circuits, places = repositories.marks(), repositories.circuits(), repositories.places()
+    return Admission(marks, circuits, places, first_gateway, host.now, logger)
 
 
 def _link(request: Request, path: str, order_id: str) -> str:

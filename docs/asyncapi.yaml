@@ -32,6 +32,9 @@ channels:
                 status: {enum: [RECEBIDO]}
                 meio: {type: string, description: pix or cartao.}
                 expiraEm: {type: string, format: date-time}
+                esperouGateway:
+                  const: true
+                  description: Only if an outage delayed the order. Its customer has left the page, so call them back.
       PedidoConfirmado:
         summary: The sale is confirmed. Do not ship yet.
         payload:

@@ -23,6 +23,7 @@ from handlers.order.errors import (
     GatewayIndisponivelError,
     PagamentoExpiradoError,
     RequisicaoRejeitadaError,
+    TransientError,
     rejected,
 )
 from handlers.order.gateway import (
@@ -31,6 +32,7 @@ from handlers.order.gateway import (
     Method,
     Payment,
     PaymentState,
+    ProlongsPix,
     Refusal,
     Rejection,
     SavedCards,
@@ -38,8 +40,8 @@ from handlers.order.gateway import (
 )
 from handlers.order.ledger import NO_PAYMENT, ChargeState, LedgerCharge
 from handlers.order.status import Status, StepName
-from handlers.outage.breaker import Breaker
-from handlers.outage.steps import charge_may_wait, takes_part
+from handlers.outage.charges import MayWait, NeverWaits
+from handlers.outage.steps import takes_part
 from handlers.payments.books import record_answer
 from handlers.payments.gateways import unchanged
 from handlers.payments.refunds import undo_payment
@@ -75,7 +77,7 @@ def charge_card(
     gateways: Gateways,
     now: Clock,
     new_wait: Callable[..., CustomerWait],
-    breaker: Breaker | None = None,
+    attempt: NeverWaits,
     retried: bool = False,
 ) -> Authorisation:
     """Authorise the order's card, or return what an earlier attempt did."""
@@ -83,12 +85,12 @@ def charge_card(
     if order is None:
         raise ErroInesperado(order_id, "not in the orders table; nothing was charged, find out who started the saga")
     try:
-        return _attempt(order_id, order, ledger, gateways, now, new_wait, breaker, retried=retried)
+        return _attempt(order_id, order, ledger, gateways, now, new_wait, attempt, retried=retried)
     except ConflitoTransitorioError:
         # A customer who gives up makes our conditional writes fail. That is no failure to count, show or retry.
         if order.gave_up or (order := ledger.read_to_charge(order_id)) is None or not order.gave_up:
             raise
-    return _attempt(order_id, order, ledger, gateways, now, new_wait, breaker, retried=retried)
+    return _attempt(order_id, order, ledger, gateways, now, new_wait, attempt, retried=retried)
 
 
 def _attempt(
@@ -98,10 +100,11 @@ def _attempt(
     gateways: Gateways,
     now: Clock,
     new_wait: Callable[..., CustomerWait],
-    breaker: Breaker | None,
+    attempt: NeverWaits,
     *,
     retried: bool,
 ) -> Authorisation:
+    attempt.see(order)
     _repeat_refusal(order_id, order)
     if order.amount_cents == 0:
         return {"transacaoId": NO_PAYMENT, "valorCentavos": 0, "situacao": "gratuito"}
@@ -114,30 +117,23 @@ def _attempt(
         raise ErroInesperado(order_id, "RECEBIDO without a card token; nothing was sent to the gateway")
     if charge is not None and charge.state is ChargeState.CANCELADA:
         raise _cancelled_untried(order_id)
+    if charge is not None and charge.refusal is not None:
+        raise _declined(order_id, charge, Payment(PaymentState.REFUSED, charge.amount_cents), ledger, gateways)
     if charge is not None and (order.gave_up or order.pay_by is not None):
-        wait = new_wait(order_id, order, charge, gateways.by_name(order_id, charge.gateway), breaker=breaker)
+        wait = new_wait(order_id, order, charge, gateways.by_name(order_id, charge.gateway))
         return _decide(order_id, charge, wait.outcome(retried=retried), ledger, gateways, now)
-    # A Pix's code says nothing about the card networks: each one would close the breaker in their outage.
-    breaker = None if order.method is Method.PIX else breaker
-    if breaker is not None:
-        breaker.admit(gateways.names[0], charge)
-    if charge is None:
-        charge = _prepare(order_id, order, order.card_token, ledger, gateways, now)
-        payment = None
-    elif ledger.repeat_charge(order_id):
-        # The answer of an earlier attempt was lost, not the charge.
-        payment = gateways.by_name(order_id, charge.gateway).look_up(charge.ref(order_id))
-    else:
-        raise ConflitoTransitorioError(order_id, "it changed before the charge; nothing was sent, try again")
-    if payment is None or payment.state is PaymentState.PREPARED:
-        try:
-            payment = _try_card(order_id, order, charge, order.card_token, gateways, now)
-        except GatewayIndisponivelError:
-            if breaker is not None:
-                breaker.record(charge, None)
-            raise
-    if breaker is not None:
-        breaker.record(charge, payment)
+    with attempt.turn(order):
+        if charge is None:
+            charge = _prepare(order_id, order, order.card_token, ledger, gateways, now)
+            payment = None
+        elif ledger.repeat_charge(order_id):
+            # The answer of an earlier attempt was lost, not the charge.
+            payment = gateways.by_name(order_id, charge.gateway).look_up(charge.ref(order_id))
+        else:
+            raise ConflitoTransitorioError(order_id, "it changed before the charge; nothing was sent, try again")
+        if payment is None or payment.state is PaymentState.PREPARED:
+            payment = attempt.tried(partial(_try_card, order_id, order, charge, order.card_token, gateways, now))
+        attempt.answered(payment)
     if order.method is not None and payment.state is PaymentState.AWAITING_CUSTOMER and payment.action is not None:
         wait = new_wait(order_id, order, charge, gateways.by_name(order_id, charge.gateway))
         raise wait.begin(order.method, payment.action)
@@ -205,7 +201,7 @@ def _make_payment(
                 method=order.method,
                 token=card_token,
                 amount_cents=order.amount_cents,
-                seconds=wait_seconds() + TICK_SECONDS,
+                seconds=wait_seconds(order) + TICK_SECONDS,
                 customer_id=order.gateway_customer or "",
             )
         if order.gateway_customer is None:
@@ -224,6 +220,8 @@ def _try_card(
     if not gateway.traits.fence and now() - charge.first_attempt > MAX_KEY_AGE_SECONDS:
         # It may have forgotten the key, and would charge again.
         raise CobrancaIndefinidaError(order_id, in_doubt_until=int(now()))
+    if order.method is Method.PIX and order.waited and isinstance(gateway, ProlongsPix):
+        return gateway.charge_pix(charge.ref(order_id), seconds=wait_seconds(order) + TICK_SECONDS)
     if order.method is not None:
         return cast("WaitsForCustomer", gateway).charge_waiting(
             charge.ref(order_id), token=card_token, return_url=order.return_url
@@ -253,14 +251,26 @@ def _decide(
         case PaymentState.PREPARED:
             raise unchanged(order_id, charge, payment, ledger)
         case _:
-            # Nobody may try the card again, late requests of ours neither: first cancelled, then called refused.
-            if payment.state is not PaymentState.CANCELLED:
-                _end(order_id, charge, payment, ledger, gateways)
+            raise _declined(order_id, charge, payment, ledger, gateways)
+
+
+def _declined(
+    order_id: str, charge: LedgerCharge, payment: Payment, ledger: PaymentLedger, gateways: Gateways
+) -> Exception:
+    """Nobody may try the card again, late requests of ours neither: first voided, then called refused."""
     waits = payment.state is PaymentState.AWAITING_CUSTOMER
-    refusal = Refusal.AUTHENTICATION if waits else payment.refusal or Refusal.OTHER_CARD
-    if not ledger.refuse_charge(order_id, refusal):
-        raise _ledger_disagrees(order_id, "refused the card")
-    raise CartaoRecusadoError(order_id, refusal)
+    refusal = charge.refusal or (Refusal.AUTHENTICATION if waits else payment.refusal or Refusal.OTHER_CARD)
+    if payment.state is not PaymentState.CANCELLED:
+        try:
+            _end(order_id, charge, payment, ledger, gateways)
+        except TransientError:
+            if charge.refusal is None:
+                # The void may take hours, and the customer need not wait for it to try another card.
+                ledger.record_decline(order_id, refusal, no_bank=payment.no_bank)
+            raise
+    if not ledger.refuse_charge(order_id, refusal, no_bank=payment.no_bank):
+        return _ledger_disagrees(order_id, "refused the card")
+    return CartaoRecusadoError(order_id, refusal)
 
 
 def _end(order_id: str, charge: LedgerCharge, refused: Payment, ledger: PaymentLedger, gateways: Gateways) -> None:
@@ -269,6 +279,8 @@ def _end(order_id: str, charge: LedgerCharge, refused: Payment, ledger: PaymentL
     ended = gateway.cancel(charge.ref(order_id)) or refused
     if ended.state is PaymentState.CANCELLED or (ended.state is PaymentState.REFUSED and not gateway.traits.fence):
         return
+    if ended.state in (PaymentState.HELD, PaymentState.TAKEN):
+        raise ErroInesperado(order_id, f"the gateway refused the payment, and now shows it as {ended.state}")
     raise unchanged(order_id, charge, ended, ledger)
 
 
@@ -320,17 +332,17 @@ def handler(event: StepEvent) -> Authorisation:
     if f"-saga-{EXPRESS.key}:" in event.execution and not payments.gateways().first()[1].traits.fence:
         # The settings forbid it, but a run may outlive the deployment that ends the lane and changes the gateway.
         raise ConflitoTransitorioError(event.order_id, "its gateway has no fence, so the Standard machine charges it")
-    breaker = Breaker(event, repositories.circuits(), host.now) if takes_part(event) else None
+    attempt = NeverWaits()
+    if takes_part(event):
+        attempt = MayWait(event, payments.outages(), repositories.circuits(), repositories.places())
     ledger, waits, quotas = repositories.ledger(), repositories.waits(), repositories.quotas()
-    with payments.outages().waiting_out(
-        event, charge_may_wait, known_down=lambda: breaker is not None and breaker.is_open
-    ):
+    with attempt.waiting_out():
         return charge_card(
             event.order_id,
             ledger=ledger,
             gateways=payments.gateways(),
             now=host.now,
-            new_wait=partial(CustomerWait, ledger=ledger, waits=waits, quotas=quotas, now=host.now),
-            breaker=breaker,
+            new_wait=partial(CustomerWait, ledger=ledger, waits=waits, quotas=quotas, now=host.now, attempt=attempt),
+            attempt=attempt,
             retried=event.attempt > 0,
         )

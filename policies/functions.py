@@ -22,7 +22,9 @@ if TYPE_CHECKING:
 
 Grants: TypeAlias = "tuple[Statement, ...]"
 
-_POSTED: Final = "pedidoId itens freteCentavos descontoCentavos valorCentavos criadoEm falhas status cliente meio"
+_POSTED: Final = (
+    "pedidoId itens freteCentavos descontoCentavos valorCentavos criadoEm falhas status cliente comprador meio"
+)
 """An order as it was posted, without the card token."""
 _LEDGER: Final = "pedidoId status cobranca estornos atualizadoEm"
 """What keeping the payment ledger writes, or sets conditions on."""
@@ -32,6 +34,8 @@ _SECRETS: Final = "cartaoToken urlRetorno acao tokenDaEspera"
 """What every write that leaves RECEBIDO removes."""
 _MARK: Final = "lista pendenteDesde"
 """What marking an order that waits for the gateway writes, or sets conditions on."""
+_CIRCUIT: Final = "pedidos mudouEm zeradoEm aprovaDesde ritmo instavelEm esperaEm"
+"""The state of a circuit breaker, without its turns."""
 _LANE: Final = "expresso expressoEm"
 """Whether an order may take the Express lane, and when it did."""
 _BOOKS: Final = (
@@ -69,7 +73,7 @@ def api(stack: Stack) -> Grants:
             [stack.table("pedidos")],
             when=writing(
                 f"{_POSTED} cartaoToken urlRetorno clienteGateway "
-                "atualizadoEm pendenteDesde busca comprador eventos expresso".split()
+                "atualizadoEm pendenteDesde busca eventos expresso".split()
             ),
         ),
         # Another card token for an order that was not charged yet, and a customer who gives up.
@@ -81,8 +85,7 @@ def api(stack: Stack) -> Grants:
             [stack.table("pedidos")],
             when=writing(f"{_CANCELLING} {_CASE} cobranca entrega devolucoes".split()),
         ),
-        allow("ReadQuota", ["dynamodb:GetItem"], [stack.table("cotas")], when=reading(["cota", "pedidos"])),
-        _use_quota(stack, "pedidos"),
+        *_quota(stack),
         allow("PassOnHint", ["lambda:InvokeFunction"], [stack.function("decisor")]),
         allow("Announce", ["sqs:SendMessage"], [stack.queue("pedidos-criados")]),
     )
@@ -96,6 +99,7 @@ def starter(stack: Stack) -> Grants:
         _find_orders(stack, "pedidoId lista criadoEm", "casos"),
         _write_order(stack, f"pedidoId status reenvio {_MARK}", _LANE),
         *_breaker(stack, "vezDaFila"),
+        *_quota(stack),
         allow("DeadLetter", ["sqs:SendMessage"], [stack.queue("pedidos-criados-dlq")]),
         # Lambda polls the queue with the function's role.
         allow(
@@ -212,14 +216,14 @@ def charge_payment(stack: Stack) -> Grants:
         _read_order(
             stack,
             "pedidoId status valorCentavos cartaoToken clienteGateway cobranca estornos "
-            "meio urlRetorno pagarAte desistiuEm espera",
+            "meio urlRetorno pagarAte desistiuEm espera lista comprador",
             _BOOKS,
         ),
         _write_order(
             stack, f"{_LEDGER} cartaoToken {_MARK} acao pagarAte desistiuEm espera tokenDaEspera", _NEWS, "cancelando"
         ),
-        _use_quota(stack, "usadas"),
-        *_breaker(stack, "pedidos mudouEm zeradoEm vezDeQuemEspera vezDeQuemChega"),
+        *_quota(stack, "usadas"),
+        *_breaker(stack, f"{_CIRCUIT} vezDeQuemEspera vezDeQuemChega"),
         *_credentials(stack, "cobranca", "estorno", "consulta"),
     )
 
@@ -340,16 +344,18 @@ def _audit(stack: Stack) -> Grants:
     )
 
 
-def _use_quota(stack: Stack, counted: str) -> Statement:
-    return allow(
-        "UseQuota", ["dynamodb:UpdateItem"], [stack.table("cotas")], when=writing(["cota", "expiraEm", counted])
+def _quota(stack: Stack, *counted: str) -> Grants:
+    table = [stack.table("cotas")]
+    return (
+        allow("ReadQuota", ["dynamodb:GetItem"], table, when=reading(["cota", "pedidos"])),
+        allow("UseQuota", ["dynamodb:UpdateItem"], table, when=writing(["cota", "expiraEm", "pedidos", *counted])),
     )
 
 
 def _breaker(stack: Stack, written: str) -> Grants:
     table = [stack.table("disjuntor")]
     return (
-        allow("ReadBreaker", ["dynamodb:GetItem"], table, when=reading(["gateway", "pedidos", "mudouEm", "zeradoEm"])),
+        allow("ReadBreaker", ["dynamodb:GetItem"], table, when=reading(["gateway", *_CIRCUIT.split()])),
         allow("WriteBreaker", ["dynamodb:UpdateItem"], table, when=writing(["gateway", *written.split()])),
     )
 

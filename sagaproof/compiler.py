@@ -308,9 +308,14 @@ class _Compiler:
         if self.saga.transient:
             names = _names(self.saga.transient)
             state["Retry"].append(_retrier(names, times.first_wait, retries, longest=times.longest_wait, jitter=True))
-        state["Retry"].append(
-            _retrier(list(PLATFORM_ERRORS), times.platform_wait, retries, longest=times.longest_platform_wait)
-        )
+        budgets = [(PLATFORM_ERRORS, retries)]
+        if outage is not None and outage.platform_retries > retries:
+            # Not the last name: it also matches a defect of the function, which does not pass.
+            budgets = [(PLATFORM_ERRORS[:-1], outage.platform_retries), (PLATFORM_ERRORS[-1:], retries)]
+        state["Retry"] += [
+            _retrier(list(errors), times.platform_wait, most, longest=times.longest_platform_wait)
+            for errors, most in budgets
+        ]
         return state
 
     def _service_retrier(self, errors: list[str]) -> State:

@@ -111,6 +111,7 @@ class Outage:
     seconds: float  # the waits are random, so a function that needs an exact deadline raises another error then
     first_wait: int = 4  # it doubles each time
     longest_wait: int = 300
+    platform_retries: int = 0  # for the platform's named errors, which add up over the wait; 0 for the task's own
 
     @property
     def retries(self) -> int:

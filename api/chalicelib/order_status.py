@@ -19,6 +19,7 @@ from handlers.order.waiting import Wait
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
+    from handlers.order.ledger import LedgerCharge
     from handlers.order.orders import OrderSummary
 
 _BY_STAGE: Final[Mapping[CustomerStage, str]] = {
@@ -57,10 +58,18 @@ _NOT_RESERVED: Final[Mapping[str, str]] = {
     SkuInexistenteError.__name__: "Pedido cancelado: o produto não foi encontrado. Nada foi cobrado.",
 }
 
-_WAITS_FOR_GATEWAY: Final = (
-    "O sistema de pagamentos está fora do ar. Seu pedido está guardado e segue sozinho quando ele voltar; "
-    "não faça o pedido de novo."
-)
+_GATEWAY_DOWN: Final = "O sistema de pagamentos está fora do ar. Seu pedido está guardado"
+_WAITS_FOR_GATEWAY: Final[Mapping[Method | None, str]] = {
+    None: f"{_GATEWAY_DOWN} e segue sozinho quando ele voltar; não faça o pedido de novo.",
+    Method.PIX: (
+        f"{_GATEWAY_DOWN}; não faça o pedido de novo. Quando ele voltar, você precisará voltar aqui para pagar o Pix."
+    ),
+    Method.CARD: (
+        f"{_GATEWAY_DOWN}; não faça o pedido de novo. "
+        "Quando ele voltar, você precisará voltar aqui se o seu banco pedir que confirme a compra."
+    ),
+}
+"""By what the customer may still have to do."""
 _TO_DO: Final[Mapping[Method | None, str]] = {
     Method.PIX: "Produto reservado. Pague o Pix dentro do prazo para confirmar o pedido.",
     Method.CARD: "Produto reservado. Confirme a compra com o seu banco dentro do prazo.",
@@ -69,6 +78,7 @@ _GIVING_UP: Final = "Estamos cancelando o pedido, a menos que o pagamento já te
 _NOT_CHARGED: Final = "Pedido cancelado. Nada foi cobrado."
 _UNPAID: Final = "Pedido confirmado, mas o pagamento não foi concluído; falaremos com você antes do envio."
 _REFUSING: Final = "O pagamento não foi aprovado; estamos cancelando o pedido."
+_NO_BANK: Final = "não foi possível falar com o banco do cartão. Nada foi cobrado; tente de novo mais tarde."
 _REFUSED: Final[Mapping[Refusal | None, str]] = {
     None: "o pagamento foi recusado pelo cartão. Nada foi cobrado; tente com outro cartão.",
     Refusal.BALANCE: "o cartão não tem saldo ou limite suficiente. Nada foi cobrado; tente com outro cartão.",
@@ -143,10 +153,11 @@ def _situation(summary: OrderSummary) -> str:
         return " ".join(filter(None, (*_goods(summary), _refund(summary))))
     state = summary.state
     stage = state.stage
-    if stage is CustomerStage.UNDOING and summary.charge is not None and summary.charge.refusal is not None:
+    declined = summary.charge is not None and summary.charge.refusal is not None
+    if declined and stage in (CustomerStage.CHARGING, CustomerStage.UNDOING):
         return _REFUSING
     if stage in (CustomerStage.RECEBIDO, CustomerStage.CHARGING) and (state.gave_up or state.waits_for is Wait.GATEWAY):
-        return _GIVING_UP if state.gave_up else _WAITS_FOR_GATEWAY
+        return _GIVING_UP if state.gave_up else _WAITS_FOR_GATEWAY[None if summary.action else summary.method]
     return _TO_DO[summary.method] if stage is CustomerStage.AWAITING_PAYMENT else _BY_STAGE[stage]
 
 
@@ -218,7 +229,9 @@ def _undone(summary: OrderSummary) -> str:
         return _NOT_CHARGED
     match charge.state:
         case ChargeState.RECUSADA:
-            return f"Pedido cancelado: {_REFUSED.get(charge.refusal, _REFUSED[None])}"
+            return _declined(charge)
+        case ChargeState.CANCELADA if charge.refusal is not None:
+            return _declined(charge)
         case ChargeState.CANCELADA if charge.rejection is not None:
             return _rejected(charge.rejection, summary.method)
         case ChargeState.CANCELADA:
@@ -234,6 +247,10 @@ def _undone(summary: OrderSummary) -> str:
             if charge.disputed_cents:
                 return "Pedido cancelado."
             return "Pedido cancelado. O estorno do valor está em andamento."
+
+
+def _declined(charge: LedgerCharge) -> str:
+    return f"Pedido cancelado: {_NO_BANK if charge.no_bank else _REFUSED.get(charge.refusal, _REFUSED[None])}"
 
 
 def _rejected(rejection: Rejection, method: Method | None) -> str:

@@ -154,7 +154,7 @@ class Starter:
             # It may hold stock and money already, so no outage keeps it in the queue.
             self._start_execution(stored.order.order_id, execution_input)
             return _Result.ALREADY_STARTED
-        if self.admission is not None and not stored.gave_up and self.admission.holds(stored.order):
+        if self.admission is not None and not stored.gave_up and self.admission.holds(stored):
             return _Result.HELD
         if self._start_express(stored, execution_input):
             return _Result.STARTED

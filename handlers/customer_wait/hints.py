@@ -27,7 +27,7 @@ def deliver_hint(
     if not waits.hint(order_id):
         return False
     ends_at, tried = now() + HINT_SECONDS, None
-    while now() < ends_at and (looks := waits.read(order_id, with_token=True)) is not None and looks.hinted:
+    while now() < ends_at and (looks := waits.read(order_id)) is not None and looks.hinted:
         early = looks.last + HINT_GAP_SECONDS * time_scale() - now()
         if early <= 0 and looks.token is not None and looks.token != tried:
             if executions.answer(looks.token, "{}"):

@@ -6,6 +6,7 @@ from typing import Final
 
 DEFAULT_WAIT_SECONDS: Final = 900
 PAY_DEADLINE_SECONDS: Final = 3600
+"""The longest wait. An order that an outage delayed gets it, since its customer has left the page."""
 TICK_SECONDS: Final = 60
 """An order that nobody wakes checks its deadline this often. A Pix lives that much longer than the deadline."""
 LONGEST_GAP_SECONDS: Final = 180

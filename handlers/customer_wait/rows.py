@@ -5,17 +5,16 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final
 
-from handlers.common.clock import from_iso, iso
-from handlers.common.table import Table, has, integer, optional_text, text
+from handlers.common.clock import iso
+from handlers.common.table import Table, optional_text, text
 from handlers.order import row
 from handlers.order.gateway import Method
 from handlers.order.ledger import ChargeState
 from handlers.order.outbox import EventType, entry
 from handlers.order.status import Status
-from handlers.order.waiting import CUSTOMER_LIST
+from handlers.order.waiting import CUSTOMER_LIST, looks_from
 
 if TYPE_CHECKING:
     from mypy_boto3_dynamodb import DynamoDBClient
@@ -23,6 +22,7 @@ if TYPE_CHECKING:
     from handlers.common.clock import Clock
     from handlers.common.expressions import Value
     from handlers.order.gateway import CustomerAction
+    from handlers.order.waiting import Looks
 
 HINT_SECONDS: Final = 12
 """How long whoever wrote a hint tries to deliver it. Further hints meanwhile need nothing of their own."""
@@ -33,17 +33,6 @@ _WANTED: Final = _OPEN & row.GAVE_UP_AT.absent
 _NEXT_KEY: Final = row.Charge.KEY.add(1)
 
 
-@dataclass(frozen=True)
-class Looks:
-    """Our look-ups of one payment (``espera``), in epoch seconds."""
-
-    since: float
-    last: float
-    hinted: bool  # since the last one
-    hints: int  # that were followed
-    token: str | None = field(repr=False)
-
-
 class Waits:
     """Each write returns whether its condition held."""
 
@@ -51,19 +40,21 @@ class Waits:
         self._table = Table(client, table, row.ID)
         self._now = now
 
-    def begin(self, order_id: str, method: Method, action: CustomerAction, pay_by: float) -> bool:
+    def begin(self, order_id: str, method: Method, action: CustomerAction, pay_by: float, *, delayed: bool) -> bool:
         """Show the action, set the deadline and announce it, once. The next confirmation needs the next key."""
-        now = iso(self._now())
+        now, waited = iso(self._now()), {"esperouGateway": True} if delayed else {}
         return self._table.write(
             order_id,
             row.ACTION.set(_as_shown(method, action, pay_by)),
             row.PAY_BY.set(iso(pay_by)),
-            row.LOOKS.set({row.Looks.SINCE: now, row.Looks.LAST: now, row.Looks.HINTS: 0}),
+            row.LOOKS.set(
+                {row.Looks.SINCE: now, row.Looks.LAST: now, row.Looks.HINTS: 0, row.Looks.DELAYED: delayed or None}
+            ),
             row.LIST.set(CUSTOMER_LIST),
             row.UPDATED_AT.set(now),
             _NEXT_KEY,
             row.EVENTS.append(
-                entry(EventType.AWAITING_PAYMENT, Status.RECEBIDO, now, meio=method, expiraEm=iso(pay_by))
+                entry(EventType.AWAITING_PAYMENT, Status.RECEBIDO, now, meio=method, expiraEm=iso(pay_by), **waited)
             ),
             when=_WANTED & row.LOOKS.absent,
         )
@@ -77,14 +68,12 @@ class Waits:
         """The customer has nothing more to do."""
         return self._table.write(order_id, row.ACTION.remove(), row.LIST.remove(), when=row.LIST.equals(CUSTOMER_LIST))
 
-    def read(self, order_id: str, *, with_token: bool = False) -> Looks | None:
-        """None unless the order has begun to wait and is still RECEBIDO."""
-        item = self._table.read(order_id, (row.STATUS, row.LOOKS, *([row.WAIT_TOKEN] if with_token else [])))
-        if item is None or row.LOOKS not in item or text(item, row.STATUS) != Status.RECEBIDO:
+    def read(self, order_id: str) -> Looks | None:
+        """With the task token. None unless the order has begun to wait and is still RECEBIDO."""
+        item = self._table.read(order_id, (row.STATUS, row.LOOKS, row.WAIT_TOKEN))
+        if item is None or text(item, row.STATUS) != Status.RECEBIDO:
             return None
-        since, last = (from_iso(text(item, name)) for name in (row.Looks.SINCE, row.Looks.LAST))
-        token = optional_text(item, row.WAIT_TOKEN) if with_token else None
-        return Looks(since, last, has(item, row.Looks.HINT), integer(item, row.Looks.HINTS), token)
+        return looks_from(item, optional_text(item, row.WAIT_TOKEN))
 
     def begin_look(self, order_id: str, hints: int) -> bool:
         """Written before the look-up, so that a hint which comes during it gets another."""

@@ -12,7 +12,6 @@ from handlers.order.errors import (
     AguardandoClienteError,
     CobrancaIndefinidaError,
     ConflitoTransitorioError,
-    GatewayIndisponivelError,
     PagamentoExpiradoError,
     TransientError,
 )
@@ -23,15 +22,18 @@ from handlers.saga.runtime import logger
 
 if TYPE_CHECKING:
     from handlers.common.clock import Clock
-    from handlers.customer_wait.quotas import Quotas
-    from handlers.customer_wait.rows import Looks, Waits
+    from handlers.customer_wait.rows import Waits
     from handlers.order.gateway import CustomerAction, Payment, PaymentGateway
     from handlers.order.ledger import LedgerCharge, OrderToCharge, PaymentLedger
-    from handlers.outage.breaker import Breaker
+    from handlers.order.quotas import Quotas
+    from handlers.order.waiting import Looks
+    from handlers.outage.charges import NeverWaits
 
 
-def wait_seconds() -> int:
-    """How long a customer has. People are no faster on the local stack, so it is not scaled."""
+def wait_seconds(order: OrderToCharge) -> int:
+    """How long its customer has. People are no faster on the local stack, so it is not scaled."""
+    if order.waited:
+        return limits.PAY_DEADLINE_SECONDS
     return int(seconds(environment.PAYMENT_WAIT_SECONDS, limits.DEFAULT_WAIT_SECONDS))
 
 
@@ -47,15 +49,15 @@ class CustomerWait:
     waits: Waits
     quotas: Quotas
     now: Clock
-    breaker: Breaker | None = None
+    attempt: NeverWaits
 
     def begin(self, method: Method, action: CustomerAction) -> Exception:
         """Record that it is the customer's turn, and return the error to raise."""
-        pay_by = self.now() + wait_seconds()
+        pay_by = self.now() + wait_seconds(self.order)
         if action.expires_at is not None:
             # The answer that made this Pix may have been lost a while ago.
             pay_by = min(pay_by, action.expires_at - limits.TICK_SECONDS)
-        if not self.waits.begin(self.order_id, method, action, pay_by):
+        if not self.waits.begin(self.order_id, method, action, pay_by, delayed=self.order.waited):
             return self._changed()
         return AguardandoClienteError(self.order_id)
 
@@ -81,7 +83,7 @@ class CustomerWait:
         raise PagamentoExpiradoError(self.order_id)
 
     def _before(self, pay_by: float, *, retried: bool) -> Payment:
-        looks = self.waits.read(self.order_id)
+        looks = self.order.looks
         # The attempt that failed may have used up a hint.
         if looks is not None and not (retried or self._may_look(looks)):
             raise AguardandoClienteError(self.order_id)
@@ -103,7 +105,7 @@ class CustomerWait:
         if not looks.hinted and self.now() < looks.last + gap - limits.TICK_SECONDS / 2 * time_scale():
             return False
         with best_effort(logger, "count the look-ups"):
-            return self.quotas.take_look()
+            return self.quotas.take_look(limits.LOOKS_PER_SECOND)
         return True
 
     def _look(self, pay_by: float) -> Payment | None:
@@ -120,21 +122,15 @@ class CustomerWait:
 
     def _authorise(self) -> Payment:
         """After the challenge. Behind an open circuit breaker it takes turns like any card, also past its deadline."""
-        breaker = self.breaker if self.order.method is Method.CARD else None
-        if breaker is not None:
-            breaker.admit(self.charge.gateway, self.charge, challenged=True)
-        if not self.ledger.repeat_charge(self.order_id):
-            raise self._changed()
-        try:
-            payment = cast("WaitsForCustomer", self.gateway).charge_waiting(
-                self.charge.ref(self.order_id), token=self.order.card_token or "", return_url=self.order.return_url
+        gateway, ref = cast("WaitsForCustomer", self.gateway), self.charge.ref(self.order_id)
+        token = self.order.card_token or ""
+        with self.attempt.turn(self.order):
+            if not self.ledger.repeat_charge(self.order_id):
+                raise self._changed()
+            payment = self.attempt.tried(
+                lambda: gateway.charge_waiting(ref, token=token, return_url=self.order.return_url)
             )
-        except GatewayIndisponivelError:
-            if breaker is not None:
-                breaker.record(self.charge, None)
-            raise
-        if breaker is not None:
-            breaker.record(self.charge, payment)
+            self.attempt.answered(payment)
         return payment
 
     def _cancel(self) -> Payment:

@@ -171,7 +171,7 @@ class GatewayIndisponivelError(TransientError):
 
 
 class GatewayForaDoArError(TransientError):
-    """The gateway is down for everybody, and the order waits. Only `handlers.outage` raises it, never an adapter."""
+    """The gateway is in trouble, and the order waits. Only `handlers.outage` raises it, never an adapter."""
 
     def __init__(self, order_id: str, detail: str) -> None:
         super().__init__(order_id, f"it waits for the payment gateway ({detail})")

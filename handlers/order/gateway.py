@@ -119,6 +119,7 @@ class Payment:
     rejection: Rejection | None = None  # set if that request was at fault: repeating it will not help
     action: CustomerAction | None = None  # of one that is AWAITING_CUSTOMER; without it, nothing waits
     http_status: int | None = None  # of the answer that `problem` tells of; it tells an outage from our own mistake
+    no_bank: bool = False  # it was refused because no bank could be asked, so the same card may work later
 
     @property
     def failed_with(self) -> int:
@@ -298,6 +299,15 @@ class ReadsDisputes(Protocol):
 
     def dispute(self, ref: PaymentRef) -> Dispute | None:
         """The payment's dispute. None if it has none, or the gateway does not tell: that is never an error."""
+        ...
+
+
+@runtime_checkable
+class ProlongsPix(Protocol):
+    """Optional. Without it, a Pix whose payment was made before an outage has only the usual time to be paid."""
+
+    def charge_pix(self, ref: PaymentRef, *, seconds: int) -> Payment:
+        """As `WaitsForCustomer.charge_waiting`, with other ``seconds`` than the payment was prepared with."""
         ...
 
 

@@ -29,6 +29,7 @@ from handlers.order.gateway import (
 )
 from handlers.order.row import Charge
 from handlers.order.status import Status
+from handlers.order.waiting import Looks, Wait, looks_from, waits_for
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -42,7 +43,7 @@ if TYPE_CHECKING:
 
 CHARGE_ATTRIBUTES: Final = (
     *(row.STATUS, row.CHARGE, row.AMOUNT, row.CARD_TOKEN, row.GATEWAY_CUSTOMER),
-    *(row.METHOD, row.RETURN_URL, row.PAY_BY, row.GAVE_UP_AT),
+    *(row.METHOD, row.RETURN_URL, row.PAY_BY, row.GAVE_UP_AT, row.LOOKS, row.LIST, row.CUSTOMER),
 )
 """What `PaymentLedger.read_to_charge` reads. Nothing else reads the card token."""
 
@@ -89,6 +90,9 @@ class LedgerCharge:
     expired: bool = False  # the authorisation ended at the gateway, with nothing captured
     abandoned: bool = False  # waived because the order was cancelled unpaid, which is no payment
     dispute: Dispute | None = None
+    no_bank: bool = False  # it was declined because no bank could be asked
+    failed_at: float | None = None  # when a request for the authorisation last failed
+    own_failures: int = 0  # how many before that one failed while other orders were approved
 
     @property
     def unpaid_cents(self) -> int:
@@ -117,6 +121,9 @@ class OrderToCharge:
     return_url: str | None = field(default=None, repr=False)
     pay_by: float | None = None  # the customer's deadline, once the order has begun to wait
     gave_up: bool = False
+    looks: Looks | None = None  # once it has begun to wait for its customer
+    waited: bool = False  # it has begun to wait for the gateway
+    customer: str | None = None  # None unless an end customer posted it
 
 
 @dataclass(frozen=True)
@@ -150,6 +157,9 @@ class PaymentLedger:
             return_url=optional_text(item, row.RETURN_URL),
             pay_by=from_iso(text(item, row.PAY_BY)) if row.PAY_BY in item else None,
             gave_up=row.GAVE_UP_AT in item,
+            looks=looks_from(item),
+            waited=waits_for(optional_text(item, row.LIST)) is Wait.GATEWAY or has(item, row.Looks.DELAYED),
+            customer=optional_text(item, row.CUSTOMER),
         )
 
     def read(self, order_id: str) -> OrderPayment | None:
@@ -201,6 +211,16 @@ class PaymentLedger:
         tried = Charge.LAST_ATTEMPT.set(math.ceil(self.now()))
         return self._table.write(order_id, tried, when=_WANTED & Charge.STATE.equals(ChargeState.INICIADA))
 
+    def record_failure(self, order_id: str, own_failures: int) -> bool:
+        """Record that a request for the authorisation failed. False if the outcome is known."""
+        changes = Charge.FAILED_AT.set(iso(self.now())), Charge.OWN_FAILURES.set(own_failures)
+        return self._table.write(order_id, *changes, when=Charge.STATE.equals(ChargeState.INICIADA))
+
+    def record_decline(self, order_id: str, refusal: Refusal, *, no_bank: bool) -> bool:
+        """Record a decline whose payment is not voided yet. It bars the confirmation. False if the outcome is known."""
+        changes = Charge.DECLINE.set(refusal), Charge.NO_BANK.set(no_bank or None), self._touch()
+        return self._table.write(order_id, *changes, when=Charge.STATE.equals(ChargeState.INICIADA))
+
     def next_key(self, order_id: str, key: int) -> bool:
         """Count the idempotency keys on: the gateway saved an answer under this one. False if somebody did already."""
         return self._table.write(order_id, Charge.KEY.set(key + 1), when=Charge.KEY.equals(key))
@@ -231,9 +251,10 @@ class PaymentLedger:
             when=when & Charge.CAPTURED.at_most(payment.taken_cents),
         )
 
-    def refuse_charge(self, order_id: str, refusal: Refusal) -> bool:
+    def refuse_charge(self, order_id: str, refusal: Refusal, *, no_bank: bool = False) -> bool:
         """Record that the card was refused, and why. False if there is no payment, or money was held."""
-        changes = Charge.STATE.set(ChargeState.RECUSADA), Charge.DECLINE.set(refusal), self._touch()
+        changes = [Charge.STATE.set(ChargeState.RECUSADA), Charge.DECLINE.set(refusal), self._touch()]
+        changes += [Charge.NO_BANK.set(True)] if no_bank else []
         return self._table.write(
             order_id, *changes, when=Charge.STATE.among(ChargeState.INICIADA, ChargeState.RECUSADA)
         )
@@ -327,6 +348,9 @@ def charge_from(item: Item) -> LedgerCharge | None:
         expired=has(item, Charge.EXPIRED),
         abandoned=has(item, Charge.CANCELLED_AT),
         dispute=dispute_from(item),
+        no_bank=has(item, Charge.NO_BANK),
+        failed_at=from_iso(text(item, Charge.FAILED_AT)) if has(item, Charge.FAILED_AT) else None,
+        own_failures=optional_integer(item, Charge.OWN_FAILURES) or 0,
     )
 
 

@@ -48,6 +48,7 @@ ORDER_ATTRIBUTES: Final = (
     *POSTED_ATTRIBUTES,
     row.STATUS,
     row.OWNER,
+    row.CUSTOMER,
     row.METHOD,
     row.GAVE_UP_AT,
     row.MAY_GO_EXPRESS,
@@ -101,6 +102,7 @@ class StoredOrder:
     gave_up: bool = False
     may_go_express: bool = False
     went_express: bool = False
+    customer: str | None = None  # None unless an end customer posted it
 
 
 @dataclass(frozen=True)
@@ -230,6 +232,7 @@ class Orders:
             gave_up=state.gave_up,
             may_go_express=row.MAY_GO_EXPRESS in item,
             went_express=state.express_at is not None,
+            customer=optional_text(item, row.CUSTOMER),
         )
 
     def read_summary(self, order_id: str) -> OrderSummary | None:

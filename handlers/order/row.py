@@ -107,6 +107,9 @@ class Charge:
     EXPIRED: Final = CHARGE / "vencida"
     IN_DOUBT: Final = CHARGE / "duvidosa"  # the gateway did not know of it when the order was undone
     DECLINE: Final = CHARGE / "recusa"  # why the bank declined
+    NO_BANK: Final = CHARGE / "semBanco"  # with a decline: no bank could be asked
+    FAILED_AT: Final = CHARGE / "falhouEm"  # a text: when a request for the authorisation last failed
+    OWN_FAILURES: Final = CHARGE / "falhasProprias"  # how many before that one failed while others were approved
     REJECTION: Final = CHARGE / "rejeicao"  # why the gateway rejected our request
     WAIVED_AT: Final = CHARGE / "dispensadaEm"  # by a person's decision or a cancellation: nothing more is captured
     CANCELLED_AT: Final = CHARGE / "canceladaEm"  # by a cancellation: it was waived without any other payment
@@ -146,6 +149,7 @@ class Looks:
     SINCE: Final = LOOKS / "desde"
     LAST: Final = LOOKS / "consulta"
     HINT: Final = LOOKS / "dica"  # also by the decider: when a hint came that no look-up has followed yet
+    DELAYED: Final = LOOKS / "atrasado"  # the order had waited for the gateway before
     HINTS: Final = LOOKS / "dicas"  # how many were followed
 
 

@@ -2,10 +2,17 @@
 
 from __future__ import annotations
 
+from dataclasses import dataclass, field
 from enum import StrEnum
-from typing import Final
+from typing import TYPE_CHECKING, Final
 
+from handlers.common.clock import from_iso
+from handlers.common.table import has, integer, text
+from handlers.order import row
 from handlers.order.cases import CaseList
+
+if TYPE_CHECKING:
+    from handlers.common.table import Item
 
 CUSTOMER_LIST: Final = "CLIENTE"
 """The mark of an order that waits for its customer to pay."""
@@ -39,3 +46,22 @@ _BY_MARK: Final[dict[str | None, Wait]] = {
 def waits_for(mark: str | None) -> Wait | None:
     """What the order with this ``lista`` waits for; None if for nothing."""
     return _BY_MARK.get(mark)
+
+
+@dataclass(frozen=True)
+class Looks:
+    """Our look-ups of a payment that waits for its customer (``espera``), in epoch seconds."""
+
+    since: float
+    last: float
+    hinted: bool  # since the last one
+    hints: int  # that were followed
+    token: str | None = field(repr=False)
+
+
+def looks_from(item: Item, token: str | None = None) -> Looks | None:
+    """None unless the order has begun to wait for its customer."""
+    if row.LOOKS not in item:
+        return None
+    since, last = (from_iso(text(item, name)) for name in (row.Looks.SINCE, row.Looks.LAST))
+    return Looks(since, last, has(item, row.Looks.HINT), integer(item, row.Looks.HINTS), token)

@@ -1,4 +1,4 @@
-"""The starter's limit: while too many orders wait for the gateway, the others stay in the queue and hold no stock."""
+"""The starter's limits: an order that would only wait behind too many others stays in the queue and holds no stock."""
 
 from __future__ import annotations
 
@@ -11,15 +11,17 @@ from handlers.common.clock import from_iso
 from handlers.order.basket import is_test_order
 from handlers.order.waiting import GatewayList
 from handlers.outage.best_effort import best_effort
+from handlers.outage.circuits import Circuit, circuit_name
 from handlers.outage.limits import MOST_WAITING, charge_wait_seconds
 
 if TYPE_CHECKING:
     from aws_lambda_powertools import Logger
 
     from handlers.common.clock import Clock
-    from handlers.order.orders import Order
+    from handlers.order.orders import StoredOrder
     from handlers.outage.circuits import Circuits
     from handlers.outage.marks import Marks
+    from handlers.outage.places import Places
 
 _COUNT_SECONDS: Final = 5
 
@@ -30,37 +32,48 @@ class Admission:
 
     marks: Marks
     circuits: Circuits
+    places: Places
     first_gateway: str
     now: Clock
     logger: Logger
     _lock: threading.Lock = field(default_factory=threading.Lock)
     _counted_at: float = -math.inf
-    _full: bool = False
-    _probe_due: bool = False
+    _waiting: int = 0
+    _circuits: dict[str, Circuit] = field(default_factory=dict[str, Circuit])  # those read since the count
 
-    def holds(self, order: Order) -> bool:
+    def holds(self, stored: StoredOrder) -> bool:
         """Whether the order must stay in the queue. Then it is marked."""
+        order = stored.order
         if order.amount_cents == 0 or is_test_order(order.lines):
             return False
         # An order whose time is over must start, for only its saga can cancel it.
         if self.now() >= from_iso(order.created_at) + charge_wait_seconds():
             return False
         with self._lock:
-            if self.now() - self._counted_at >= _COUNT_SECONDS:
-                self._count()
-            probes, self._probe_due = self._probe_due, False
-            if probes or not self._full:
-                return False
-        with best_effort(self.logger, "mark the order as waiting"):
-            self.marks.mark_queued(order.order_id)
-        return True
+            circuit, probes = self._look(circuit_name(self.first_gateway, stored.method))
+            held = self._waiting >= MOST_WAITING and circuit.is_open and not probes
+        if not held and circuit.has_waiting:
+            with best_effort(self.logger, "count the customer's orders that wait"):
+                held = not self.places.take(order.order_id, stored.customer)
+        if held:
+            with best_effort(self.logger, "mark the order as waiting"):
+                self.marks.mark_queued(order.order_id)
+        return held
 
-    def _count(self) -> None:
-        self._full = False
-        with best_effort(self.logger, "count the orders that wait"):
-            self._full = self.marks.count(GatewayList.RUNNING, accepted_by=self.now()) >= MOST_WAITING
-        with best_effort(self.logger, "read the circuit breaker"):
-            if self._full and self.circuits.read(self.first_gateway).is_open:
-                self._probe_due = self.circuits.take_queue_turn(self.first_gateway)
-        # Afterwards: a count that timed out must not be repeated for each message of the batch.
-        self._counted_at = self.now()
+    def _look(self, name: str) -> tuple[Circuit, bool]:
+        """The circuit, and whether this order may pass the limit. While no order waits, the circuit is not read."""
+        if self.now() - self._counted_at >= _COUNT_SECONDS:
+            self._waiting, self._circuits = 0, {}
+            with best_effort(self.logger, "count the orders that wait"):
+                self._waiting = self.marks.count(GatewayList.RUNNING, accepted_by=self.now())
+            # Afterwards: a count that timed out must not be repeated for each message of the batch.
+            self._counted_at = self.now()
+        probes = False
+        if name not in self._circuits:
+            self._circuits[name] = Circuit()
+            with best_effort(self.logger, "read the circuit breaker"):
+                circuit = self.circuits.read(name) if self._waiting else Circuit()
+                if self._waiting >= MOST_WAITING and circuit.is_open:
+                    probes = self.circuits.take_queue_turn(name, circuit)
+                self._circuits[name] = circuit
+        return self._circuits[name], probes

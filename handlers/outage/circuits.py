@@ -1,4 +1,8 @@
-"""The circuit breaker's state: one item for each gateway, shared by every function of the stack."""
+"""What became of the last authorisations: one item for each gateway and payment method, shared by all functions.
+
+Release 1.0.0 knows the item of cards, and in it ``pedidos``, ``mudouEm``, ``zeradoEm`` and the turns. They keep their
+meaning, so either release can follow the other.
+"""
 
 from __future__ import annotations
 
@@ -8,26 +12,38 @@ from typing import TYPE_CHECKING, Final
 
 from handlers.common.clock import from_iso, iso
 from handlers.common.expressions import Attribute
-from handlers.common.table import Table, optional_text
+from handlers.common.settings import time_scale
+from handlers.common.table import Table, optional_integer, optional_text
+from handlers.order.gateway import Method
 
 if TYPE_CHECKING:
     from mypy_boto3_dynamodb import DynamoDBClient
 
     from handlers.common.clock import Clock
 
+FAILURES_TO_WAIT: Final = 3
 FAILURES_TO_OPEN: Final = 5
-"""Different orders in a row. If a tenth of all cards fail, that happens once in 100,000 orders."""
+"""Different customers in a row. If a tenth of all cards fail, five do so once in 100,000 orders."""
 FORGET_SECONDS: Final = 3600
-"""Failures are forgotten when there was none for so long."""
-TURN_SECONDS: Final = 60
+PAUSE_SECONDS: Final = 60
+"""Between two turns at pace 0. Each step of the pace halves it."""
+SLOWEST_PACE: Final = -2
+FULL_PACE: Final = 4
+"""Here the circuit closes."""
+STEADY_SECONDS: Final = 90
+"""Approvals that are no further apart show that the method worked between them."""
 
 _FAILED: Final = Attribute("pedidos")
 _CHANGED_AT: Final = Attribute("mudouEm")
-_RESET_AT: Final = Attribute("zeradoEm")
+_APPROVED_AT: Final = Attribute("zeradoEm")
+_STEADY_SINCE: Final = Attribute("aprovaDesde")
+_PACE: Final = Attribute("ritmo")
+_TROUBLE_AT: Final = Attribute("instavelEm")
+_WAITED_AT: Final = Attribute("esperaEm")
 
 
 class Turn(StrEnum):
-    """Who probes. Each has a turn of its own: the orders that wait may all have cards of one broken bank."""
+    """Who tries next. Each has a turn of its own: the orders that wait may all have cards of one broken bank."""
 
     WAITING = "vezDeQuemEspera"
     NEW = "vezDeQuemChega"
@@ -35,58 +51,102 @@ class Turn(StrEnum):
 
 @dataclass(frozen=True)
 class Circuit:
-    """What became of the last authorisations."""
+    """One payment method at one gateway. Times are epoch seconds, and 0 for never or too long ago."""
 
-    failed: tuple[str, ...] = ()  # orders, since the last approval or decline
-    reset_at: float = 0
+    failed: tuple[str, ...] = ()  # customers, or orders that have no known customer
+    pace: int = 0  # while it is open
+    approved_at: float = 0  # the last approval; they are recorded only during and after trouble
+    steady_since: float = 0  # approvals have followed each other closely from here to `approved_at`
+    trouble_at: float = 0  # when several customers in a row had last failed
+    waited_at: float = 0  # when an order that waits last failed
     version: str = "-"  # the time of the last change, as stored
 
     @property
     def is_open(self) -> bool:
-        """Whether the gateway counts as down."""
+        """Whether orders take turns."""
         return len(self.failed) >= FAILURES_TO_OPEN
+
+    @property
+    def is_troubled(self) -> bool:
+        """Whether a failure is more likely the gateway's than the order's."""
+        return self.is_open or self.trouble_at > 0
+
+    @property
+    def has_waiting(self) -> bool:
+        """Whether orders of this method may be waiting."""
+        return self.is_troubled or self.waited_at > 0
+
+    def approved_around(self, moment: float) -> bool:
+        """Whether orders were approved just before and just after."""
+        return 0 < self.steady_since < moment < self.approved_at
+
+
+def circuit_name(gateway: str, method: Method | None) -> str:
+    """The key of the item."""
+    return gateway if method in (None, Method.CARD) else f"{gateway}#{method}"
 
 
 class Circuits:
-    """The table. ``time_scale`` multiplies the seconds above."""
+    """The table. The stack's time scale multiplies the seconds above."""
 
-    def __init__(self, client: DynamoDBClient, table: str, *, now: Clock, time_scale: float = 1) -> None:
+    def __init__(self, client: DynamoDBClient, table: str, *, now: Clock) -> None:
         self._table = Table(client, table, "gateway")
         self._now = now
-        self._scale = time_scale
 
     def read(self, name: str) -> Circuit:
-        """The circuit of that gateway."""
-        item = self._table.read(name, (_FAILED, _CHANGED_AT, _RESET_AT)) or {}
-        changed, reset = optional_text(item, _CHANGED_AT), optional_text(item, _RESET_AT)
-        if changed is None:
-            return Circuit()
-        recent = changed > iso(self._now() - FORGET_SECONDS * self._scale)
-        failed = (optional_text(item, _FAILED) or "").split() if recent else ()
-        return Circuit(tuple(failed), from_iso(reset) if reset else 0, changed)
+        """The circuit, without what happened too long ago."""
+        times = (_APPROVED_AT, _STEADY_SINCE, _TROUBLE_AT, _WAITED_AT)
+        item = self._table.read(name, (_FAILED, _CHANGED_AT, _PACE, *times)) or {}
+        oldest = self._now() - FORGET_SECONDS * time_scale()
 
-    def add_failure(self, name: str, circuit: Circuit, order_id: str) -> Circuit:
-        """Count the order, and return the circuit. A failure that loses a race is dropped: its order tries again."""
-        failed = tuple(dict.fromkeys((*circuit.failed, order_id)))[:FAILURES_TO_OPEN]
+        def moment(attribute: Attribute, after: float = oldest) -> float:
+            at = from_iso(stored) if (stored := optional_text(item, attribute)) else 0
+            return at if at > after else 0
+
+        return Circuit(
+            failed=tuple((optional_text(item, _FAILED) or "").split()) if moment(_CHANGED_AT) else (),
+            pace=optional_integer(item, _PACE) or 0,
+            approved_at=moment(_APPROVED_AT, after=0),
+            steady_since=moment(_STEADY_SINCE, after=0),
+            trouble_at=moment(_TROUBLE_AT),
+            waited_at=moment(_WAITED_AT),
+            version=optional_text(item, _CHANGED_AT) or "-",
+        )
+
+    def save_failure(self, name: str, circuit: Circuit) -> bool:
+        """False if the item changed since it was read. The failure is then dropped: its order tries again."""
+        return self._table.write(
+            name,
+            _FAILED.set(" ".join(circuit.failed) or None),
+            _PACE.set(circuit.pace),
+            _TROUBLE_AT.set(iso(circuit.trouble_at)),
+            _WAITED_AT.set(iso(circuit.waited_at)),
+            _CHANGED_AT.set(iso(self._now())),
+            when=_CHANGED_AT.absent | _CHANGED_AT.equals(circuit.version),
+        )
+
+    def save_approval(self, name: str, circuit: Circuit) -> bool:
+        """Whatever was written meanwhile: an approval that is dropped would let failures seem to come in a row."""
         now = iso(self._now())
-        as_read = _CHANGED_AT.absent | _CHANGED_AT.equals(circuit.version)
-        written = self._table.write(name, _FAILED.set(" ".join(failed)), _CHANGED_AT.set(now), when=as_read)
-        return Circuit(failed, circuit.reset_at, now) if written else circuit
+        return self._table.write(
+            name,
+            *([] if circuit.is_open else [_FAILED.remove(), *(Attribute(turn.value).remove() for turn in Turn)]),
+            _PACE.set(circuit.pace),
+            _STEADY_SINCE.set(iso(circuit.steady_since)),
+            _APPROVED_AT.set(now),
+            _CHANGED_AT.set(now),
+            when=_CHANGED_AT.exists,
+        )
 
-    def reset(self, name: str) -> bool:
-        """A bank answered: close the circuit, and forget the failures. False if there were none."""
-        now, forget = iso(self._now()), (_FAILED.remove(), *(Attribute(turn.value).remove() for turn in Turn))
-        return self._table.write(name, _CHANGED_AT.set(now), _RESET_AT.set(now), *forget, when=_FAILED.exists)
+    def take_turn(self, name: str, circuit: Circuit, turn: Turn) -> bool:
+        """Whether the caller may try now."""
+        return self._take(name, turn, circuit.pace)
 
-    def take_turn(self, name: str, turn: Turn) -> bool:
-        """Whether the caller may probe now."""
-        return self._take(name, turn, TURN_SECONDS)
-
-    def take_queue_turn(self, name: str) -> bool:
+    def take_queue_turn(self, name: str, circuit: Circuit) -> bool:
         """Whether the starter may start one order beyond its limit. Seldom enough that it finds `Turn.NEW` free."""
-        return self._take(name, "vezDaFila", 2 * TURN_SECONDS)
+        return self._take(name, "vezDaFila", circuit.pace - 1)
 
-    def _take(self, name: str, turn: str, every: float) -> bool:
+    def _take(self, name: str, turn: str, pace: int) -> bool:
         now, taken_at = self._now(), Attribute(turn)
-        due = taken_at.absent | taken_at.at_most(iso(now - every * self._scale))
+        due = taken_at.absent | taken_at.at_most(iso(now - PAUSE_SECONDS / 2**pace * time_scale()))
         return self._table.write(name, taken_at.set(iso(now)), when=due)

@@ -37,11 +37,6 @@ def takes_part(event: StepEvent) -> bool:
     return event.can_wait and charge_wait_seconds() > 0 and not is_test_order(event.lines)
 
 
-def charge_may_wait(event: StepEvent) -> bool:
-    """Whether the order may still wait for its authorisation."""
-    return within(event, event.created_at, charge_wait_seconds())
-
-
 def within(event: StepEvent, since: float | None, seconds: float) -> bool:
     """Whether both time and retries are left."""
     return since is not None and host.now() < since + seconds and event.attempt < MOST_ATTEMPTS
@@ -56,22 +51,17 @@ class Outages:
     gateways: Gateways
 
     @contextmanager
-    def waiting_out(
-        self, event: StepEvent, may_wait: Callable[[StepEvent], bool], *, known_down: Callable[[], bool] = lambda: False
-    ) -> Generator[None]:
-        """Around a step's calls to the gateway."""
+    def waiting_out(self, event: StepEvent, may_wait: Callable[[StepEvent], bool]) -> Generator[None]:
+        """Around the calls of a capture, void or refund."""
         try:
             yield
-        except GatewayForaDoArError:
-            self._mark(event)
-            raise
         except GatewayIndisponivelError as error:
-            if not (takes_part(event) and may_wait(event) and (known_down() or self._is_down(event.order_id, error))):
+            if not (takes_part(event) and may_wait(event) and self.is_down(event.order_id, error)):
                 raise
-            self._mark(event)
+            self.mark(event)
             raise GatewayForaDoArError(event.order_id, f"{error.operation}: {error.detail}") from None
 
-    def _is_down(self, order_id: str, error: GatewayIndisponivelError) -> bool:
+    def is_down(self, order_id: str, error: GatewayIndisponivelError) -> bool:
         """Whether the gateway refuses our credential, or does not even make or show the payment."""
         if error.operation == LOOK_UP or error.http_status in (401, 403):
             return True
@@ -87,8 +77,9 @@ class Outages:
             logger.warning("could not read the credential for look-ups, so the order does not wait; run cesta doctor")
         return False
 
-    def _mark(self, event: StepEvent) -> None:
+    def mark(self, event: StepEvent, *, alarming: bool = True) -> None:
+        """Show that the order waits. It is not ``alarming`` if others are approved meanwhile."""
         with best_effort(logger, "mark the order as waiting"):
             self.marks.mark_running(event.order_id)
-        if event.attempt >= _QUIET_ATTEMPTS:
+        if alarming and event.attempt >= _QUIET_ATTEMPTS:
             count_waiting(1)

@@ -78,6 +78,7 @@ _CARD: Final = {
 }
 _DISPUTES: Final = "/disputes"
 """No sale depends on this endpoint, so its answers do not count towards the gateway's health."""
+_PIX_SECONDS: Final = "payment_method_options[pix][expires_after_seconds]"
 _BUSY: Final = frozenset({"idempotency_key_in_use", "lock_timeout", "rate_limit"})
 """The gateway is working on it, or has too much to do: the same request again, with the same key."""
 
@@ -152,7 +153,7 @@ class Stripe:
         self, order_id: str, *, method: Method, token: str, amount_cents: int, seconds: int, customer_id: str = ""
     ) -> str | Refusal:
         """A Pix knows no authorisation, so it keeps Stripe's automatic capture and confirmation."""
-        pix = {"payment_method_types[]": "pix", "payment_method_options[pix][expires_after_seconds]": seconds}
+        pix = {"payment_method_types[]": "pix", _PIX_SECONDS: seconds}
         return self._prepare(order_id, token, amount_cents, customer_id, pix if method is Method.PIX else _CARD)
 
     def _prepare(
@@ -189,6 +190,10 @@ class Stripe:
         del token
         fields = {"return_url": return_url} if return_url else {}
         return self._change(ref, CHARGE, "confirm", fields, seconds=CHARGE_SECONDS)
+
+    def charge_pix(self, ref: PaymentRef, *, seconds: int) -> Payment:
+        """A confirmation takes the same option as the creation."""
+        return self._change(ref, CHARGE, "confirm", {_PIX_SECONDS: seconds}, seconds=CHARGE_SECONDS)
 
     def capture(self, ref: PaymentRef) -> Payment:
         """Take the whole amount."""

@@ -81,6 +81,9 @@ _REFUSALS: Final = {
 }
 """What the customer can do about a code of Stripe's. For all others: another card."""
 
+_NO_BANK: Final = frozenset({"processing_error", "issuer_not_available"})
+"""Declines that say nothing about the card: https://docs.stripe.com/declines/codes."""
+
 _SURELY_NOT: Final = frozenset(range(400, 500)) - {408, 409, 424, 429}
 """Answers by which Stripe says that it did nothing. 424 is a failure of something that Stripe depends on."""
 
@@ -165,6 +168,7 @@ def payment_from(order_id: str, body: Mapping[str, Any]) -> Payment:
         capture_by=capture_by if isinstance(capture_by, int) else None,
         refunded_cents=integer(order_id, charge, "amount_refunded") if charge else 0,
         disputed_cents=taken if charge.get("disputed") is True else 0,
+        no_bank=_code_of(error) in _NO_BANK,
         action=_action(child(body, "next_action")),
     )
 

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Final
 from handlers.order.errors import ErroInesperado, GatewayIndisponivelError, TransientError
 from handlers.order.orders import canonical_input
 from handlers.order.status import ENDED_WITHOUT_A_SALE, Status
+from handlers.order.waiting import Wait
 from handlers.outage.limits import MOST_WAITING
 from handlers.reconciliation.decisions import (
     Act,
@@ -197,7 +198,7 @@ class OrderReconciler:
                 return self._call_person(row, execution, decision)
 
     def _send_again(self, row: ReconcilerRow) -> OrderOutcome:
-        if self.waiting >= MOST_WAITING and row.state.express_at is None:
+        if self.waiting >= MOST_WAITING and row.state.waits_for is Wait.GATEWAY and row.state.express_at is None:
             # Its message is not lost: the starter holds it.
             return OrderOutcome.HEALTHY
         # Counted first: a crash in between costs one of the few messages, but never sends without end.

@@ -5,16 +5,17 @@ from __future__ import annotations
 from handlers.cancellation.sales import Sales
 from handlers.common import environment, host
 from handlers.common.aws import dynamodb, stepfunctions
-from handlers.common.settings import optional, required, time_scale
+from handlers.common.settings import optional, required
 from handlers.common.table import Table
-from handlers.customer_wait.quotas import Quotas
 from handlers.customer_wait.rows import Waits
 from handlers.express.lane import Lane
 from handlers.order import row
 from handlers.order.ledger import PaymentLedger
 from handlers.order.orders import Orders
+from handlers.order.quotas import Quotas
 from handlers.outage.circuits import Circuits
 from handlers.outage.marks import Marks
+from handlers.outage.places import Places
 from handlers.saga.executions import Executions
 from handlers.stock.balances import Stock
 from handlers.stock.reservations import Reservations
@@ -77,8 +78,13 @@ def quotas() -> Quotas:
 
 
 def circuits() -> Circuits:
-    """The circuit breaker of each gateway."""
-    return Circuits(dynamodb(), required(environment.BREAKER_TABLE), now=host.now, time_scale=time_scale())
+    """The circuit breaker of each gateway and payment method."""
+    return Circuits(dynamodb(), required(environment.BREAKER_TABLE), now=host.now)
+
+
+def places() -> Places:
+    """Each customer's orders that wait for the gateway."""
+    return Places(dynamodb(), _orders_name(), quotas(), now=host.now)
 
 
 def executions() -> Executions:

@@ -84,7 +84,8 @@ def stuck(
 
 
 # The steps keep the deadlines themselves, so a changed setting needs no new saga.
-OUTAGE = saga.Outage(errors.GatewayForaDoArError, OUTAGE_WAIT_SECONDS)
+# Lambda may fail once an hour throughout the longest wait for an authorisation.
+OUTAGE = saga.Outage(errors.GatewayForaDoArError, OUTAGE_WAIT_SECONDS, platform_retries=20)
 
 _RESERVE = Step(
     StepName.RESERVE_STOCK,

@@ -11,6 +11,7 @@ import click
 
 from infra import ROOT
 from infra.ops.orders.facts import plain
+from tests.bench import half_down
 from tests.inprocess.functions import CREATED_DLQ, HUMAN, ORDERS
 from tests.inprocess.person import cases
 from tests.inprocess.promises import _books
@@ -141,11 +142,18 @@ def main(only, seed, to_page):
         rows.append((scenario.name, *counts, f"{on.minutes_to_end:.1f} min", calls))
     head = ("what fails", "good orders", "lost with 0", "cases with 0", "lost", "cases", "waited", "all ended after")
     text = table((*head, "calls a second (busiest minute)"), rows)
-    click.echo(text)
+    rows = []
+    for name, target, run in (row for row in half_down.ROWS if only in row[0]):
+        click.echo(f"{name} ...", err=True)
+        result, holds = run(seed)
+        rows.append((name, target, result))
+        misses += [] if holds else [f"{name}: {result}"]
+    half = table(("what happens", "must hold", "measured"), rows)
+    click.echo(f"{text}\n\n{half}")
     if misses:
         raise click.ClickException("\n".join(misses))
     if to_page:
-        write(ROOT / "docs" / "performance.md", {"outage": text})
+        write(ROOT / "docs" / "performance.md", {"outage": text, "half-down": half})
 
 
 if __name__ == "__main__":

@@ -10,14 +10,15 @@ import ast
 from typing import TYPE_CHECKING, Any, Final
 
 from handlers.cancellation.sales import Sales
-from handlers.customer_wait.quotas import Quotas
 from handlers.customer_wait.rows import Waits
 from handlers.deciding.decisions import Decisions
 from handlers.express.lane import Lane
 from handlers.order.ledger import PaymentLedger
 from handlers.order.orders import Orders
+from handlers.order.quotas import Quotas
 from handlers.outage.circuits import Circuits
 from handlers.outage.marks import Marks
+from handlers.outage.places import Places
 from handlers.reconciliation.rows import ReconcilerRows
 from handlers.stock.balances import Stock
 from handlers.stock.reservations import Reservations
@@ -41,6 +42,9 @@ REPOSITORIES: Final[Mapping[str, Callable[[Any], object]]] = {
     "lane": lambda client: Lane(client, "cesta-pedidos", now=lambda: 0.0),
     "marks": lambda client: Marks(client, "cesta-pedidos"),
     "circuits": lambda client: Circuits(client, "cesta-disjuntor", now=lambda: 1e9),
+    "places": lambda client: Places(
+        client, "cesta-pedidos", Quotas(client, "cesta-cotas", now=lambda: 1e9), now=lambda: 1e9
+    ),
     "rows": lambda client: ReconcilerRows(client, "cesta-pedidos", now=lambda: 0.0),
 }
 """How each repository is made, by the name that its variables have."""
@@ -86,7 +90,9 @@ def with_imports(module: str) -> set[str]:
     # This one only sets a deadline, and leaves the waiting to its neighbour.
     waits = {"handlers/outage/steps.py"} if "handlers/outage/payments.py" in imported else set()
     books = {"handlers/payments/books.py"} if "handlers/payments/refunds.py" in imported else set()
-    return {module, *imported, *waits, *books}
+    # And this one leaves the pace to its neighbour.
+    pace = {"handlers/outage/breaker.py"} if "handlers/outage/charges.py" in imported else set()
+    return {module, *imported, *waits, *books, *pace}
 
 
 def _method_calls(tree: ast.AST) -> Iterator[tuple[str, str]]:

@@ -57,7 +57,7 @@ MODULES: Final = {
 }
 """The code of each function: the steps', the API's and the starter's."""
 CREDENTIALS: Final = {
-    **dict.fromkeys(("prepare", "charge", "capture"), "cobranca"),
+    **dict.fromkeys(("prepare", "charge", "charge_waiting", "charge_pix", "capture"), "cobranca"),
     **dict.fromkeys(("cancel", "refund"), "estorno"),
     **dict.fromkeys(("look_up", "refunds", "dispute", "payments_since"), "consulta"),
 }
@@ -87,7 +87,6 @@ ARGUMENTS: Final[Mapping[str, object]] = {
     "before": Shipment(ShipmentState.RELEASED),
     "after": Shipment(ShipmentState.DISPATCHED),
     "action": CustomerAction("https://bank.example"),
-    "with_token": False,
     "turn": Turn.NEW,
 }
 """What the methods are called with. All others take a number or a text, and 1 will do."""

@@ -82,12 +82,14 @@ BUGS = {
         "if (payment.state is not PaymentState.CANCELLED and not self.order.gave_up) or declined",
     ),
     "an order without a payment does not wait for the gateway": Bug(
-        "handlers.outage.steps:Outages._is_down", "is None:\n        return True", "is None:\n        return False"
+        "handlers.outage.steps:Outages.is_down", "is None:\n        return True", "is None:\n        return False"
     ),
-    "the breaker never opens": Bug("handlers.outage.breaker:Breaker._count_failure", "(certain and", "(False and"),
+    "an order that has waited gives up at its next failures": Bug(
+        "handlers.outage.charges:MayWait._waits_after", "(order.waited or troubled)", "troubled"
+    ),
     "a dead Express run is not started again": Bug(
         "handlers.reconciliation.round:OrderReconciler._send_again",
-        "if self.waiting >= MOST_WAITING and row.state.express_at is None",
+        "if self.waiting >= MOST_WAITING and row.state.waits_for is Wait.GATEWAY and row.state.express_at is None",
         "if row.state.express_at is not None",
     ),
     "a refund that fails later goes unnoticed": Bug(

@@ -11,7 +11,6 @@ import pytest
 from infra import ROOT
 from tests.simulation import judge
 from tests.simulation.judge.evidence import Request, Reversal
-from tests.simulation.judge.losses import NOT_SIMULATED
 from tests.simulation.judge.rules import LOSSES, ORDER_RULES, SHOP_RULES
 from tests.simulation.story import Plan, Planned, play
 
@@ -144,10 +143,10 @@ def test_a_lost_sale_is_excused_only_by_the_trouble_that_the_docs_name(operation
 
 def test_the_named_losses_are_those_of_the_docs():
     page = (ROOT / "docs" / "outages.md").read_text(encoding="utf-8")
-    named = (*(documented for documented, _ in LOSSES), *NOT_SIMULATED)
+    named = tuple(documented for documented, _ in LOSSES)
     assert [text for text in named if text not in page] == []
     listed = re.findall(r"^- (.*)", page.partition("## What can still be lost")[2], re.MULTILINE)
-    assert listed
+    assert 0 < len(listed) < 8
     assert [line for line in listed if not line.startswith(named)] == []
 
 

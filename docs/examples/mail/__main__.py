@@ -10,7 +10,14 @@ import pulumi
 import pulumi_aws as aws
 
 HERE = Path(__file__).parent
-EVENTS = ["PedidoPago", "PedidoFalhou", "PedidoDespachado", "RastreioAlterado", "PagamentoEstornado"]
+EVENTS = [
+    "PedidoAguardandoPagamento",
+    "PedidoPago",
+    "PedidoFalhou",
+    "PedidoDespachado",
+    "RastreioAlterado",
+    "PagamentoEstornado",
+]
 TIMEOUT = 60
 DAY = 24 * 3600
 

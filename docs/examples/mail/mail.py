@@ -14,6 +14,10 @@ from aws_lambda_powertools.utilities.typing import LambdaContext
 from botocore.exceptions import ClientError
 
 TEXTS = {
+    "PedidoAguardandoPagamento": (
+        "Pedido {order}: falta pagar",
+        "O sistema de pagamentos voltou. Volte à loja em até uma hora para pagar seu pedido {order}, de {amount}.",
+    ),
     "PedidoPago": ("Pedido {order} confirmado", "Seu pedido {order}, de {amount}, está pago e confirmado."),
     "PedidoFalhou": (
         "Pedido {order} não concluído",
@@ -50,7 +54,9 @@ def _handle(record: SQSRecord) -> None:
     try:
         event = record.json_body
         detail, kind = event["detail"], event["detail-type"]
-        _send(event={**event, "key": [detail["eventoId" if kind in REPEATED else "pedidoId"], kind]})
+        # Any other customer who must pay is still on the page.
+        if kind != "PedidoAguardandoPagamento" or detail.get("esperouGateway"):
+            _send(event={**event, "key": [detail["eventoId" if kind in REPEATED else "pedidoId"], kind]})
     except Exception:
         logger.exception("mail not sent", message_id=record.message_id)
         raise

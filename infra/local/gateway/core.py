@@ -242,6 +242,8 @@ class Gateway:
         if payment.status != "requires_confirmation":
             raise self._unexpected(payment, "You cannot confirm this PaymentIntent")
         behaviour, now = behaviour_of(payment.card), self._now()
+        if (seconds_to_pay := given.get("payment_method_options[pix][expires_after_seconds]")) is not None:
+            payment = replace(payment, expires_after=int(seconds_to_pay))
         if behaviour.pix or (behaviour.challenges and not payment.authenticated):
             if given.get("error_on_requires_action") != "true":
                 return self._keep(customer.waiting(payment, now, self.url, given.get("return_url")), given)

@@ -36,6 +36,7 @@ _ENDPOINTS: Final[Mapping[str, Mapping[str, str]]] = {
         **_PAYMENT,
     },
     "POST /v1/payment_intents/{id}/confirm": {
+        r"payment_method_options\[pix\]\[expires_after_seconds\]": r"[1-9][0-9]{1,4}",
         "error_on_requires_action": "true|false",
         "return_url": r"https?://[!-~]+",
         **_PAYMENT,

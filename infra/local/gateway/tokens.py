@@ -80,6 +80,8 @@ AUTHENTICATION: Final = Refusal(
 )
 _DETAILS: Final = Refusal("incorrect_cvc", None, "Your card's security code is incorrect.")
 _EXPIRED: Final = Refusal("expired_card", None, "Your card has expired.")
+_PROCESSING: Final = Refusal("processing_error", "processing_error", "An error occurred while processing your card.")
+_NO_ISSUER: Final = Refusal("card_declined", "issuer_not_available", "Your card was declined.")
 
 _APPROVES: Final = Behaviour()
 
@@ -95,6 +97,8 @@ TOKENS: Final[Mapping[str, Behaviour]] = {
     "tok-recusa-autenticacao": Behaviour(refusal=AUTHENTICATION),
     "tok-recusa-dados": Behaviour(refusal=_DETAILS),
     "tok-recusa-vencido": Behaviour(refusal=_EXPIRED),
+    "tok-recusa-processamento": Behaviour(refusal=_PROCESSING),
+    "tok-recusa-sem-banco": Behaviour(refusal=_NO_ISSUER),
     "tok-inexistente": Behaviour(exists=False),
     # They wait for the customer.
     "tok-3ds": Behaviour(challenges=True),

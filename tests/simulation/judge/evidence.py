@@ -73,7 +73,6 @@ class Purchase:
     broken: str = ""  # the function that was made to fail for longer than its retries last
     stopped: bool = False  # its Standard execution was
     gave_up: bool = False
-    left_at: float | None = None  # its customer closed the page before there was anything to pay
     bank_action: str = ""  # what its customer last did at the bank
     cancelled_by: dict = field(default_factory=dict)  # by the number that the API answered
     decisions: list = field(default_factory=list)  # that people asked for
@@ -105,7 +104,6 @@ class Notes:
     supplied: Counter = field(default_factory=Counter)  # units by SKU: at the start, delivered and adjusted
     balances: dict = field(default_factory=lambda: defaultdict(list))  # by SKU: when, and the free units from then on
     price_changes: list = field(default_factory=list)  # when, and of which SKU
-    places: int = 500  # for orders that wait for the gateway inside their executions
     old_rows: set = field(default_factory=set)  # the ids of orders that an earlier release accepted
     without_balance: set = field(default_factory=set)  # the ids of orders whose refund waited for it for five days
     counts: list = field(default_factory=list)

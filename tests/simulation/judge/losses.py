@@ -5,10 +5,9 @@ from collections import Counter
 from tests.simulation.judge.rules import loss
 from tests.simulation.judge.sales import ended_at
 
-NOT_SIMULATED = ("If Stripe ends an authorisation with an error of its own",)
-"""The gateway's simulator cannot do it, so it excuses nothing."""
-
-_ORDERS_TO_OPEN = 5
+_FIVE_ATTEMPTS = "An order that has not begun to wait has five attempts"
+_THREE = 3
+_STEADY_SECONDS = 90
 _LAST_ATTEMPTS_SECONDS = 10 * 60
 
 
@@ -23,20 +22,47 @@ def its_saga_cannot_wait(order, evidence):
     return _follows_saga_1(order) and last_failures(order)
 
 
-@loss("When only authorisations fail, up to four orders are cancelled before the breaker opens")
-def the_breaker_was_not_open_yet(order, evidence):
-    if order.purchase.method == "pix" or not any(one.operation == "confirm" for one in last_failures(order)):
+@loss(_FIVE_ATTEMPTS)
+def it_was_among_the_first_to_fail(order, evidence):
+    if order.waited or not any(one.operation == "confirm" for one in last_failures(order)):
         return False
-    confirms = [one for one in evidence.requests if one.operation == "confirm" and not one.is_pix]
-    answered_at = bank_answered_at(evidence, ended_at(order))
-    since = max(answered_at, ended_at(order) - 3600)
-    failing = Counter(one.order for one in confirms if one.failed and since < one.at < ended_at(order) - 60)
-    # An order that failed before that answer is not counted, and nor is an attempt whose function crashed.
-    earlier = {one.order for one in confirms if one.at <= answered_at + 1}
+    confirms, end = confirmations_like(order, evidence), ended_at(order)
+    approved_at = max((one.at for one in confirms if one.at < end and approved(one)), default=0)
+    failing = Counter(one.order for one in confirms if one.failed and max(approved_at, end - 3600) < one.at < end - 60)
+    # An order that failed before that approval is not counted, and nor is an attempt whose function crashed.
+    earlier = {one.order for one in confirms if one.at <= approved_at + 1}
+    counted = (one for one in evidence.orders if failing[one.purchase.id] > 2 and one.purchase.id not in earlier)
     # The breaker also hears nothing of orders that could not wait anyway.
-    unheard = {one.purchase.id for one in evidence.orders if _cannot_wait(one, evidence)}
-    counted = [name for name, times in failing.items() if times > 2 and name not in earlier | unheard]
-    return len(counted) < _ORDERS_TO_OPEN and not (order.waited and order.purchase.id in earlier)
+    return len({customer_of(one) for one in counted if not _cannot_wait(one, evidence)}) < _THREE
+
+
+@loss(_FIVE_ATTEMPTS)
+def a_rate_limit_outlasted_its_retries(order, evidence):
+    return not order.waited and sum(one.status == 429 for one in last_failures(order)) > 1
+
+
+@loss(_FIVE_ATTEMPTS)
+def its_customer_had_three_that_waited(order, evidence):
+    same = (one for one in evidence.orders if customer_of(one) == customer_of(order) and one is not order)
+    waiting = sum(one.waited and one.purchase.began_at < ended_at(order) for one in same)
+    return not order.waited and waiting >= _THREE
+
+
+@loss("An order that fails three times among approvals")
+def it_failed_among_approvals(order, evidence):
+    approvals = [one.at for one in confirmations_like(order, evidence) if approved(one)]
+
+    def among(at):
+        before, after = [one for one in approvals if one <= at], [one for one in approvals if one > at]
+        # An approval is recorded when its answer has come, which a slow bank delays.
+        return bool(before and after) and after[0] - before[-1] <= _STEADY_SECONDS + 30
+
+    return sum(among(one.at) for one in order.requests if one.operation == "confirm" and one.failed) >= _THREE
+
+
+@loss("An attempt that Stripe ends without a bank's answer")
+def no_bank_could_be_asked(order, evidence):
+    return met(order, "no bank") and "mais tarde" in order.shown["mensagem"]
 
 
 @loss("Stripe gives a card that passed 3-D Secure one hour to be authorised")
@@ -44,20 +70,10 @@ def its_challenge_expired(order, evidence):
     return met(order, "expired challenge")
 
 
-@loss("A Pix that was made just as the outage began expires unseen")
+@loss("A Pix that was made just as the outage began")
 def its_pix_expired_unseen(order, evidence):
     made = any(one.operation == "confirm" and one.trouble for one in order.requests)
     return order.purchase.method == "pix" and made and order.waited and not order.announced("PedidoAguardandoPagamento")
-
-
-@loss("When only Pix codes fail, those orders are cancelled after a step's few retries")
-def only_pix_codes_failed(order, evidence):
-    return order.purchase.method == "pix" and any(one.operation == "confirm" for one in last_failures(order))
-
-
-@loss("A rate limit that outlasts a step's few retries cancels the order")
-def a_rate_limit_outlasted_its_retries(order, evidence):
-    return sum(one.status == 429 for one in last_failures(order)) > 1
 
 
 @loss("An order in the queue has reserved nothing")
@@ -92,7 +108,17 @@ def last_failures(order):
     return [one for one in order.requests if one.failed and end - _LAST_ATTEMPTS_SECONDS < one.at <= end]
 
 
-def bank_answered_at(evidence, before):
-    """When a bank last approved, declined or challenged a card; 0 if none did."""
-    cards = (one for one in evidence.requests if one.operation == "confirm" and not one.is_pix)
-    return max((one.at for one in cards if one.status in (200, 402) and one.at < before), default=0)
+def confirmations_like(order, evidence):
+    """The requests for an authorisation or a code, of all orders with its payment method."""
+    pix = order.purchase.method == "pix"
+    return [one for one in evidence.requests if one.operation == "confirm" and one.is_pix == pix]
+
+
+def approved(request):
+    """A challenge is answered with 200 too."""
+    return request.status == 200 and ("3ds" not in request.token or request.authenticated)
+
+
+def customer_of(order):
+    """The shop's own systems order for many, so each of their orders stands alone."""
+    return str(order.purchase.caller) if "authorizer" in order.purchase.caller else order.purchase.id

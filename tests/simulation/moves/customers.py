@@ -66,9 +66,10 @@ def _pay(shop, dice, purchase):
         if shown["status"] != "RECEBIDO":
             return
         if shop.now > purchase.accepted_at + PAGE_OPEN_SECONDS:
-            purchase.left_at = shop.now
             shop.tell(f"the customer of {purchase.name} leaves the page, which says: {shown['mensagem']}")
-            return
+            if not _comes_back(shop, dice, purchase):
+                return
+            break
         shop.sleep(pause)
         pause, shown = min(3 * pause, 2 * MINUTE), shop.get(purchase)
     action = dice.choices(("pay" if purchase.method == "pix" else "authenticate", "fail", None), (12, 1, 1))[0]
@@ -79,6 +80,17 @@ def _pay(shop, dice, purchase):
         act(shop, purchase, action)
         if dice.random() < 0.6:
             _hint(shop, purchase)
+
+
+def _comes_back(shop, dice, purchase):
+    """Only for the mail that the example sends, and not at once."""
+    while (shown := shop.get(purchase))["status"] == "RECEBIDO" and "acao" not in shown:
+        if shop.now > purchase.accepted_at + 24 * HOUR:
+            return False
+        shop.sleep(5 * MINUTE)
+    shop.sleep(dice.uniform(1, 40) * MINUTE)
+    details = (event["detail"] for event in shop.bus)
+    return any(one["pedidoId"] == purchase.id and one.get("esperouGateway") for one in details)
 
 
 def act(shop, purchase, action):

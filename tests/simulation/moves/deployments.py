@@ -39,11 +39,11 @@ def few_places(shop, dice):
     """In most stories a few orders fill the places of those that wait for the gateway."""
     if dice.random() < 0.3:
         return
-    shop.notes.places = dice.choice((1, 2, 8))
-    shop.tell(f"orders that wait for the gateway have {shop.notes.places} places")
+    places = dice.choice((1, 2, 8))
+    shop.tell(f"orders that wait for the gateway have {places} places")
     for name, module in list(sys.modules.items()):
         if name.startswith("handlers.") and "MOST_WAITING" in vars(module):
-            shop.patches.enter_context(patch.object(module, "MOST_WAITING", shop.notes.places))
+            shop.patches.enter_context(patch.object(module, "MOST_WAITING", places))
 
 
 @setup("upgrades")

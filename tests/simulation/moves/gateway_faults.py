@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from infra.local.gateway.answers import BROKEN, UNAVAILABLE, RefusedError, no_such
-from infra.local.gateway.tokens import AUTHENTICATION, Refusal, behaviour_of
+from infra.local.gateway.tokens import AUTHENTICATION, behaviour_of
 from tests.inprocess.world import HOUR, MINUTE
 from tests.simulation.moves import move
 from tests.simulation.wire import Trouble
@@ -35,10 +35,7 @@ ANSWERS = {
     "silence": lambda carry_out: replace(UNAVAILABLE, seconds=MINUTE, lost=True),
     "a lost answer": lambda carry_out: replace(carry_out(), lost=True),
 }
-_NO_BANK = (
-    Refusal("processing_error", "processing_error", "An error occurred."),
-    Refusal("card_declined", "issuer_not_available", "Your card was declined."),
-)
+_NO_BANK = [behaviour_of(card).refusal for card in ("tok-recusa-processamento", "tok-recusa-sem-banco")]
 
 
 @move("outages", per_story=0.4, delays=_BEFORE_OR_AFTER)

@@ -199,6 +199,12 @@ def test_the_customer_gets_each_mail_once_even_if_the_archive_is_replayed(stack,
     bench.wait("six mails", lambda: len(mails()) == 6 or None, seen)
     assert all(words in str(mails()) for words in ("rastreio: AA2BR", "rastreio: AA3BR", "Estornamos R$ 25,00"))
 
+    for name, more in (("mailed-prompt", {}), ("mailed-late", {"esperouGateway": True})):
+        asked = {"detail-type": "PedidoAguardandoPagamento", "detail": {"pedidoId": name, "valorCentavos": 1, **more}}
+        batch = json.dumps({"Records": [{"messageId": "m", "body": json.dumps(asked)}]})
+        bench.target.client("lambda").invoke(FunctionName="order-mail-local", Payload=batch)
+    assert [mail["Subject"] for mail in mails() if "pagar" in mail["Subject"]] == ["Pedido mailed-late: falta pagar"]
+
     broken = {"detail-type": "PedidoPago", "detail": {"pedidoId": "broken", "eventoId": "broken:3"}}
     batch = json.dumps({"Records": [{"messageId": "m", "body": json.dumps(broken)}]})
     for _ in range(2):  # a failure is not remembered as a mail sent

@@ -83,7 +83,7 @@ def rounds(scene: Scene, patch: pytest.MonkeyPatch) -> None:
 
 def outage(scene, patch):
     patch.setenv(environment.GATEWAY_WAIT_MINUTES, "720")
-    patch.setattr("handlers.outage.admission.MOST_WAITING", 0)
+    patch.setattr("handlers.outage.admission.Admission.holds", lambda *_: True)
     world = ApiClient(scene)
     world.post(BODY)
     world.start(world.sqs.bodies[0])

@@ -10,8 +10,8 @@ pytestmark = pytest.mark.usefixtures("offered")
 ORDERS = 8
 
 
-@pytest.mark.parametrize(("down", "up", "end"), [("card", "pix", "CONFIRMADO"), ("pix", "card", "FALHOU_COMPENSADO")])
-def test_a_pix_neither_closes_the_breaker_nor_waits_behind_it(down, up, end):
+@pytest.mark.parametrize(("down", "up"), [("card", "pix"), ("pix", "card")])
+def test_each_method_has_a_breaker_of_its_own(down, up):
     shop = Shop(stock={"sku-abc": 100, "sku-cafe": 100})
 
     def its_authorisations(request):
@@ -30,10 +30,10 @@ def test_a_pix_neither_closes_the_breaker_nor_waits_behind_it(down, up, end):
         shop.settle(shop.now + 1)
         assert "cobranca" in shop.row(f"{up}-{number}")
     outage.end()
-    shop.settle(shop.now + HOUR)
+    shop.settle(shop.now + 2 * HOUR)
     assert [shop.status(f"{up}-{number}") for number in range(ORDERS)] == ["CONFIRMADO"] * ORDERS
-    # The first four fail before the breaker opens.
-    assert [shop.status(f"{down}-{number}") for number in range(4, ORDERS)] == [end] * (ORDERS - 4)
+    # The first two fail before orders begin to wait.
+    assert [shop.status(f"{down}-{number}") for number in range(2, ORDERS)] == ["CONFIRMADO"] * (ORDERS - 2)
 
 
 @pytest.mark.parametrize("others", [0, ORDERS])

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from handlers.outage.circuits import FAILURES_TO_OPEN, Circuits
+from handlers.outage.circuits import FAILURES_TO_OPEN, FAILURES_TO_WAIT, FULL_PACE, Circuits
 from tests.inprocess.cancelling import get
 from tests.inprocess.functions import BREAKER
 from tests.inprocess.promises import broken_at_rest
@@ -23,12 +23,14 @@ def place(shop, many, card="tok-ok", *, apart=0, then=3 * MINUTE):
     shop.settle(shop.now + many * apart + then)
 
 
-def test_it_takes_several_orders_to_open_it(shop):
-    place(shop, FAILURES_TO_OPEN - 1, "tok-indisponivel")
+def test_orders_wait_from_the_third_that_fails_and_take_turns_from_the_fifth(shop):
+    place(shop, FAILURES_TO_WAIT - 1, "tok-indisponivel")
     assert not shop.waited
+    place(shop, FAILURES_TO_OPEN - FAILURES_TO_WAIT, "tok-indisponivel")
+    assert (len(shop.waited), is_open(shop)) == (2, False)
     place(shop, 1, "tok-indisponivel")
     assert is_open(shop)
-    assert shop.count("status") == {"FALHOU_COMPENSADO": FAILURES_TO_OPEN - 1, "RECEBIDO": 1}
+    assert shop.count("status") == {"FALHOU_COMPENSADO": 2, "RECEBIDO": 3}
 
 
 def test_failures_hours_apart_do_not_add_up(shop):
@@ -36,20 +38,39 @@ def test_failures_hours_apart_do_not_add_up(shop):
     assert not shop.waited
 
 
-@pytest.mark.parametrize("card", ["tok-ok", "tok-debito", "tok-forcar-recusa"])
-def test_the_next_order_probes_and_any_answer_of_a_bank_closes_it(shop, card):
+@pytest.mark.parametrize("card", ["tok-ok", "tok-debito"])
+def test_it_takes_several_approvals_to_close_it(shop, card):
     place(shop, 6, "tok-indisponivel")
+    place(shop, FULL_PACE - 1, card, apart=MINUTE, then=0)
     assert is_open(shop)
-    place(shop, 1, card, then=10 * MINUTE)
+    place(shop, 1, card)
     assert not is_open(shop)
-    assert "p-6" not in shop.waited
-    assert not shop.count("pendenteDesde"), "the failing cards end as they would alone"
+    assert not shop.waited & {"p-6", "p-7", "p-8", "p-9"}
 
 
-def test_a_token_that_reaches_no_bank_does_not_close_it(shop):
+@pytest.mark.parametrize("card", ["tok-inexistente", "tok-forcar-recusa"])
+def test_what_is_no_approval_neither_closes_it_nor_ends_anybodys_wait(shop, card):
     place(shop, 6, "tok-indisponivel")
-    place(shop, 1, "tok-inexistente")
-    assert (shop.status("p-6"), is_open(shop)) == ("FALHOU_COMPENSADO", True)
+    place(shop, 2 * FULL_PACE, card, apart=70)
+    assert (shop.count("status"), is_open(shop)) == ({"RECEBIDO": 6, "FALHOU_COMPENSADO": 2 * FULL_PACE}, True)
+
+
+@pytest.mark.parametrize(("apart", "end"), [(40, "FALHOU_COMPENSADO"), (3 * MINUTE, "RECEBIDO")])
+def test_cards_that_fail_give_up_only_among_approvals(shop, apart, end):
+    place(shop, 6, "tok-indisponivel")
+    place(shop, HOUR // 2 // apart, apart=apart)
+    assert {shop.status(f"p-{number}") for number in range(6)} == {end}
+
+
+def test_the_item_keeps_the_meaning_that_the_previous_release_gives_it(shop):
+    place(shop, 6, "tok-indisponivel")
+    item = shop.tables[BREAKER]["simulator"]
+    assert len(item["pedidos"]["S"].split()) == FAILURES_TO_OPEN
+    shop.tables[BREAKER]["simulator"] = {name: item[name] for name in ("gateway", "pedidos", "mudouEm")}
+    assert is_open(shop)
+    place(shop, FULL_PACE, apart=MINUTE)
+    item = shop.tables[BREAKER]["simulator"]
+    assert ("pedidos" in item, "S" in item["zeradoEm"], "S" in item["mudouEm"]) == (False, True, True)
 
 
 @pytest.mark.parametrize(

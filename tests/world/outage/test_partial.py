@@ -1,150 +1,94 @@
-"""A gateway that is half down loses no sales either."""
+"""A gateway that is half down loses no sales either. These are the benchmark's rows, made shorter."""
 
 import os
-from collections import Counter
-from dataclasses import replace
 from functools import partial
 
 import pytest
 
 from handlers.common import environment
-from infra.local.gateway import tokens
-from infra.local.gateway.answers import UNAVAILABLE
+from handlers.common.clock import from_iso
+from handlers.order.outbox import entries
+from tests.bench import half_down
 from tests.inprocess.cancelling import customer, get, send
 from tests.inprocess.process import Moment
+from tests.inprocess.promises import broken_at_rest, reservations
 from tests.inprocess.world import HOUR, MINUTE, START, Order
 from tests.kit.shop import ONE, QUOTAS, SOLD, UNDONE, GatewayDown, Shop, Waiting, add_table
 
 PLACES = 5
-REFUSED_KEY = replace(UNAVAILABLE, status=403, body={"error": {"type": "invalid_request_error"}})
-CLOSES_THE_BREAKER = pytest.mark.xfail(
-    strict=True, raises=AssertionError, reason="one answer of a bank closes the breaker, and those who waited give up"
-)
+ROWS = {
+    "challenges": partial(half_down.one_in_ten, "tok-3ds", seconds=15 * MINUTE),
+    "declines": partial(half_down.one_in_ten, "tok-forcar-recusa", seconds=15 * MINUTE),
+    "processing_error": partial(half_down.no_bank, "tok-recusa-processamento", "503", seconds=20 * MINUTE),
+    "issuer_not_available": partial(
+        half_down.no_bank, "tok-recusa-sem-banco", "authorisations 503", seconds=20 * MINUTE
+    ),
+    "flapping": partial(half_down.flapping, 3, seconds=30 * MINUTE),
+    "voids": partial(half_down.voids_refused, places=PLACES),
+    "Pix": partial(half_down.pix_fails, places=PLACES),
+    "one customer": partial(half_down.one_customer, after_outage=False, seconds=2 * MINUTE),
+    "one customer after an outage": partial(half_down.one_customer, after_outage=True, seconds=2 * MINUTE),
+    "throttled": partial(half_down.passing_errors, Moment.THROTTLED),
+    "crashes": partial(half_down.passing_errors, Moment.DIES_BEFORE),
+}
 
 
-@pytest.fixture(autouse=True)
-def _pix(shop):
-    os.environ.update({environment.PAYMENT_METHODS: "cartao pix", environment.QUOTAS_TABLE: QUOTAS})
-    add_table(shop, QUOTAS, "cota")
-
-
-@pytest.fixture
-def few_places(monkeypatch):
+@pytest.mark.parametrize("row", ROWS)
+def test_a_row_of_the_benchmark_holds(row, monkeypatch):
     for name in ("outage.admission", "outage.marks", "reconciliation.round"):
         monkeypatch.setattr(f"handlers.{name}.MOST_WAITING", PLACES)
+    result, holds = ROWS[row](seed=1)
+    assert holds, result
 
 
-def refuse_voids(shop):
-    GatewayDown(shop, lambda request: request.path.endswith("cancel"), REFUSED_KEY)
-
-
-def good_cards_after_ten_minutes(shop):
-    for number in range(5):
-        shop.order_at(START + 5 * MINUTE, f"good-{number}")
-    shop.settle(START + 15 * MINUTE)
-    return Counter(shop.status(f"good-{number}") for number in range(5))
-
-
-@pytest.mark.xfail(strict=True, raises=AssertionError, reason="the customer is told to wait for the gateway")
-def test_a_declined_customer_hears_of_it_at_once_although_the_key_for_voids_is_refused(shop):
-    refuse_voids(shop)
-    shop.order_at(START, "p-1", card_token="tok-recusa-saldo")
-    shop.settle(START + MINUTE)
-    assert "não faça o pedido de novo" not in get(shop)["mensagem"]
-    assert not get(shop).get("podeRefazer"), "not until the payment is voided"
-
-
-@pytest.mark.xfail(strict=True, raises=AssertionError, reason="orders that wait for a void take every waiting place")
-@pytest.mark.usefixtures("few_places")
-def test_cards_sell_while_only_the_key_for_voids_is_refused(shop):
-    refuse_voids(shop)
-    for number in range(PLACES):
-        shop.order_at(START, f"declined-{number}", card_token="tok-recusa-saldo")
-    assert good_cards_after_ten_minutes(shop) == {SOLD: 5}
-
-
-@pytest.mark.xfail(strict=True, raises=AssertionError, reason="orders by Pix take every waiting place")
-@pytest.mark.usefixtures("few_places")
-def test_cards_sell_while_only_pix_payments_cannot_be_made(shop):
-    GatewayDown(shop, lambda request: "=pix" in request.form)
-    for number in range(PLACES):
-        shop.at(START, partial(shop.post, Waiting(f"pix-{number}", ONE)))
-    assert good_cards_after_ten_minutes(shop) == {SOLD: 5}
-
-
-@pytest.mark.parametrize(
-    "tenth", ["tok-ok", *(pytest.param(card, marks=CLOSES_THE_BREAKER) for card in ("tok-3ds", "tok-forcar-recusa"))]
-)
-def test_a_challenge_or_a_decline_does_not_cost_other_customers_their_orders(shop, tenth):
-    def authorisations_fail(request):
-        if not request.path.endswith("confirm") or shop.now >= START + 15 * MINUTE:
-            return False
-        payment = shop.gateway.payment(request.path.split("/")[-2])
-        return payment.card == "tok-ok" or payment.authenticated
-
-    GatewayDown(shop, authorisations_fail)
-    cards = {f"p-{number}": tenth if number % 10 == 9 else "tok-ok" for number in range(30)}
-    for number, (order_id, card) in enumerate(cards.items()):
-        shop.at(START + 30 * number, partial(shop.post, (Waiting if card == "tok-3ds" else Order)(order_id, ONE, card)))
-    shop.settle(START + HOUR)
-    assert sum(shop.status(order_id) != SOLD for order_id, card in cards.items() if card == "tok-ok") <= 5
-
-
-@pytest.mark.xfail(strict=True, raises=AssertionError, reason="'nobody could be asked' is taken for a bank's decline")
-@pytest.mark.parametrize(
-    "refusal",
-    [
-        tokens.Refusal("processing_error", "processing_error", "An error occurred."),
-        tokens.Refusal("card_declined", "issuer_not_available", "Your card was declined."),
-    ],
-    ids=["processing_error", "issuer_not_available"],
-)
-def test_orders_that_waited_out_an_outage_survive_ten_minutes_without_banks(shop, refusal, monkeypatch):
-    monkeypatch.setitem(tokens.TOKENS, "tok-ok", card := tokens.TOKENS["tok-ok"])
-    shop.outage("authorisations 503", START, 15 * MINUTE)
-    for number in range(30):
-        shop.order_at(START + 30 * number, f"p-{number}")
-    shop.settle(START + 15 * MINUTE)
-    waited = [order_id for order_id in shop.orders if shop.status(order_id) == "RECEBIDO"]
-    assert len(waited) > 20
-    tokens.TOKENS["tok-ok"] = replace(card, refusal=refusal)
-    shop.settle(START + 25 * MINUTE)
-    tokens.TOKENS["tok-ok"] = card
-    shop.settle(START + 2 * HOUR)
-    assert sum(shop.status(order_id) != SOLD for order_id in waited) <= 10
-
-
-@pytest.mark.xfail(strict=True, raises=AssertionError, reason="one customer's failures open the breaker for everybody")
-def test_one_customer_with_a_failing_card_does_not_hold_up_the_others(shop):
-    body = Order(units=ONE, card_token="tok-indisponivel").body()
-    del body["pedidoId"]
-    for number in range(80):  # as fast as the quota allows
-        shop.at(START + 3 * number, partial(send, shop, "/pedidos", body, key=str(number), caller=customer("ana")))
-    others = [f"good-{number}" for number in range(3)]
-    for number, order_id in enumerate(others):
-        shop.order_at(START + 100 + 61 * number, order_id)
-    shop.settle(START + 4 * MINUTE)
-    assert [(shop.status(order_id), order_id in shop.waited) for order_id in others] == [(SOLD, False)] * 3
-
-
-@pytest.mark.xfail(strict=True, raises=AssertionError, reason="errors of AWS count against the order however far apart")
-def test_five_passing_errors_hours_apart_do_not_cancel_a_waiting_order():
-    shop, errors = Shop(), []
-    shop.fault_of = lambda call: errors.pop() if errors and call.function == "CobrarPagamento" else None
-    down = GatewayDown(shop)
-    shop.place(Order())
-    for _ in range(5):
-        shop.wait()
-        errors.append(Moment.THROTTLED)
-    shop.wait()
+@pytest.mark.parametrize(("hours", "reason"), [(1, "CartaoRecusadoError"), (13, "GatewayIndisponivelError")])
+@pytest.mark.parametrize(("card", "advice"), [("tok-recusa-saldo", "saldo"), ("tok-recusa-sem-banco", "mais tarde")])
+def test_a_decline_whose_void_waited_keeps_its_advice(shop, card, advice, hours, reason):
+    down = GatewayDown(shop, lambda request: request.path.endswith("cancel"), half_down.REFUSED_KEY)
+    shop.order_at(START, "p-1", card_token=card)
+    shop.settle(START + hours * HOUR)
     down.end()
-    assert shop.wait() == SOLD
+    shop.settle(shop.now + 10 * MINUTE)
+    told = get(shop)
+    assert (told["motivo"], told["podeRefazer"], advice in told["mensagem"]) == (reason, True, True)
+    assert (shop.confirmations.total(), broken_at_rest(shop)) == (1, [])
 
 
-@pytest.mark.xfail(strict=True, raises=AssertionError, reason="GET says that the order goes on by itself")
-def test_a_customer_whose_pix_is_delayed_is_not_told_that_nothing_is_left_to_do():
+def order_as_ana(shop, many, apart):
+    add_table(shop, QUOTAS, "cota")
+    body = Order(units=ONE).body()
+    del body["pedidoId"]
+    shop.outage("503", START, HOUR)
+    for number in range(many):
+        shop.at(START + apart * number, partial(send, shop, "/pedidos", body, key=str(number), caller=customer("ana")))
+    shop.settle(START + 30 * MINUTE)
+    assert sum(one.is_active for one in reservations(shop).values()) == 3
+    shop.settle(START + 2 * HOUR)
+
+
+def test_a_customers_further_orders_wait_in_the_queue_and_are_sold(shop):
+    order_as_ana(shop, 6, apart=MINUTE)
+    assert shop.count("status") == {SOLD: 6}
+
+
+def test_orders_that_started_together_do_not_pass_a_customers_limit(shop):
+    order_as_ana(shop, 5, apart=0)
+    assert shop.count("status") == {SOLD: 3, UNDONE: 2}
+
+
+@pytest.mark.usefixtures("shop")
+@pytest.mark.parametrize("fails", ["payment_intents", "confirm", None])
+@pytest.mark.parametrize("card", ["tok-pix", "tok-3ds"])
+def test_only_a_delayed_customer_is_told_to_come_back_and_has_an_hour(card, fails):
+    os.environ[environment.PAYMENT_METHODS] = "cartao pix"  # the fixture restores it
     shop = Shop()
-    GatewayDown(shop)
-    shop.place(Waiting())
-    assert shop.wait(MINUTE) != UNDONE
-    assert "segue sozinho" not in shop.get()["mensagem"]
+    down = GatewayDown(shop, lambda request: fails is not None and (request.method == "GET" or fails in request.path))
+    shop.place(Waiting(card_token=card))
+    shop.wait(MINUTE)
+    assert ("precisará voltar" in shop.get()["mensagem"]) == bool(fails)
+    down.end()
+    shop.wait(6 * MINUTE)
+    asked = next(one for one in entries(shop.row("p-1")) if "dados" in one)
+    assert ("esperouGateway" in asked["dados"]["S"]) == bool(fails)
+    seconds = from_iso(shop.get()["acao"]["expiraEm"]) - from_iso(asked["em"]["S"])
+    assert (seconds > HOUR - 5) == bool(fails)

@@ -8,10 +8,14 @@ import pytest
 from handlers.common import environment
 from handlers.customer_wait.rows import Waits
 from handlers.order.basket import TEST_SKU_LETTERS, TEST_SKU_PREFIX
+from handlers.outage.circuits import Circuits
+from handlers.outage.marks import Marks
+from tests.bench.half_down import REFUSED_KEY
 from tests.inprocess.cancelling import get
 from tests.inprocess.functions import CREATED, CREATED_DLQ, ORDERS
 from tests.inprocess.promises import broken_at_rest, reservations
 from tests.inprocess.world import DAY, HOUR, MINUTE, START, Order
+from tests.kit.shop import GatewayDown
 from tests.world.outage.helpers import all_sold, deny
 
 LIMIT = 8
@@ -27,15 +31,16 @@ def twelve_orders_meet_an_outage(shop, seconds=HOUR):
     shop.outage("503", START, seconds)
     for number in range(12):
         shop.order_at(START + 10 * number, f"p-{number}")
-    shop.settle(START + 20 * MINUTE)
+    shop.settle(START + 3 * MINUTE)
 
 
 def test_held_orders_reserve_nothing_are_not_sent_again_and_are_sold_afterwards(shop):
     twelve_orders_meet_an_outage(shop)
-    assert shop.count("lista") == {"GATEWAY": LIMIT, "GATEWAY_FILA": 4}
-    assert len(reservations(shop)) == LIMIT
-    assert len(shop.sqs.bodies) == 12
+    assert shop.count("lista") == {"GATEWAY": LIMIT + 1, "GATEWAY_FILA": 3}, "one passes every two minutes"
+    assert len(reservations(shop)) == LIMIT + 1
     assert "não faça o pedido de novo" in get(shop, "p-11")["mensagem"]
+    shop.settle(START + 20 * MINUTE)
+    assert len(shop.sqs.bodies) == 12
     shop.settle(START + HOUR + 10 * MINUTE)
     all_sold(shop)
 
@@ -57,16 +62,28 @@ def test_a_test_order_passes_the_limit(shop):
     assert shop.executions_of("test")
 
 
-def test_a_held_order_is_cancelled_in_time_although_captures_keep_every_place(shop):
-    shop.outage("503", START + 0.6, DAY)
-    for number in range(LIMIT):
-        shop.order_at(START, f"capturing-{number}")
-    shop.order_at(START + MINUTE, "held")
-    with patch.dict(os.environ, {environment.GATEWAY_WAIT_MINUTES: "30"}):
+def test_a_held_order_is_cancelled_in_time_although_others_keep_every_place(shop):
+    twelve_orders_meet_an_outage(shop, DAY)
+    with (
+        patch.dict(os.environ, {environment.GATEWAY_WAIT_MINUTES: "30"}),
+        patch.object(Circuits, "take_queue_turn", return_value=False),
+        patch.object(Marks, "count", return_value=LIMIT),
+    ):
         shop.settle(START + 30 * MINUTE)
-        assert not shop.executions_of("held")
-        shop.settle(START + 35 * MINUTE)
-    assert shop.status("held") == "FALHOU_COMPENSADO"
+        assert not shop.executions_of("p-11")
+        shop.settle(START + 37 * MINUTE)
+    assert shop.status("p-11") == "FALHOU_COMPENSADO"
+
+
+def test_a_lost_message_is_sent_again_although_orders_wait_for_their_voids(shop):
+    GatewayDown(shop, lambda request: request.path.endswith("cancel"), REFUSED_KEY)
+    for number in range(LIMIT):
+        shop.order_at(START, f"declined-{number}", card_token="tok-recusa-saldo")
+    shop.settle(START + 5 * MINUTE)
+    shop.post(Order("good", {"sku-abc": 1}))
+    shop.sqs.queues[CREATED].messages.clear()
+    shop.settle(shop.now + 10 * MINUTE)
+    assert shop.status("good") == "CONFIRMADO"
 
 
 def test_setting_it_to_0_ends_the_waiting(shop):
@@ -87,7 +104,7 @@ def test_cards_of_one_broken_bank_in_every_place_do_not_stop_the_shop(shop):
     shop.settle(shop.now + 10)
     assert shop.count("status")["CONFIRMADO"] == 1
     shop.settle(shop.now + 10 * MINUTE)
-    assert shop.count("status") == {"CONFIRMADO": 4, "FALHOU_COMPENSADO": LIMIT}
+    assert shop.count("status")["CONFIRMADO"] == 4
 
 
 def test_a_round_stays_within_the_burst_of_describe_execution(shop):

@@ -1,4 +1,4 @@
-"""Limits that hold across all copies of a function: a customer's unpaid orders, and look-ups in a second."""
+"""Limits that hold across all copies of a function: a customer's unpaid or waiting orders, and look-ups a second."""
 
 from __future__ import annotations
 
@@ -7,7 +7,6 @@ from typing import TYPE_CHECKING, Final
 
 from handlers.common.expressions import Attribute
 from handlers.common.table import Table, optional_text
-from handlers.customer_wait.limits import LOOKS_PER_SECOND
 from handlers.order.orders import START_DEADLINE_SECONDS
 
 if TYPE_CHECKING:
@@ -30,18 +29,20 @@ class Quotas:
         self._table = Table(client, table, "cota")
         self._now = now
 
-    def take_look(self) -> bool:
+    def take_look(self, most: int) -> bool:
         """Whether this second has room for one more look-up."""
         second = int(self._now())
-        room = _USED.absent | _USED.below(LOOKS_PER_SECOND)
+        room = _USED.absent | _USED.below(most)
         return self._table.write(f"consultas/{second}", _USED.add(1, start=0), _EXPIRES_AT.set(second + 60), when=room)
 
-    def orders_of(self, owner: str) -> dict[str, int]:
-        """The customer's last orders with ``pagamento``, and when each was posted."""
-        item = self._table.read(f"cliente/{owner}", (_ORDERS,)) or {}
+    def orders_of(self, owner: str, kind: str = "cliente") -> dict[str, int]:
+        """The customer's orders that count towards one ``kind`` of limit, and since when each does."""
+        item = self._table.read(f"{kind}/{owner}", (_ORDERS,)) or {}
         return json.loads(optional_text(item, _ORDERS) or "{}")
 
-    def replace_orders(self, owner: str, read: Mapping[str, int], new: Mapping[str, int]) -> bool:
+    def replace_orders(
+        self, owner: str, read: Mapping[str, int], new: Mapping[str, int], kind: str = "cliente"
+    ) -> bool:
         """False if they changed since they were read."""
         changes = _ORDERS.set(json.dumps(new)), _EXPIRES_AT.set(int(self._now()) + _KEPT_SECONDS)
-        return self._table.write(f"cliente/{owner}", *changes, when=_ORDERS.absent | _ORDERS.equals(json.dumps(read)))
+        return self._table.write(f"{kind}/{owner}", *changes, when=_ORDERS.absent | _ORDERS.equals(json.dumps(read)))

@@ -1,0 +1,185 @@
+"""Whether an order that could not be authorised waits or gives up. How soon it tries again is up to `breaker`."""
+
+from __future__ import annotations
+
+from contextlib import contextmanager
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Final
+
+from handlers.common import host
+from handlers.order.errors import GatewayForaDoArError, GatewayIndisponivelError, TransientError
+from handlers.order.gateway import Method, PaymentState
+from handlers.order.ledger import ChargeState
+from handlers.outage.best_effort import best_effort
+from handlers.outage.breaker import Breaker
+from handlers.outage.circuits import Turn, circuit_name
+from handlers.outage.limits import OWN_FAILURES, charge_wait_seconds
+from handlers.outage.steps import within
+from handlers.saga.error_mapping import as_cesta_error
+from handlers.saga.runtime import logger
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Generator
+
+    from handlers.order.gateway import Payment
+    from handlers.order.ledger import OrderToCharge
+    from handlers.outage.circuits import Circuits
+    from handlers.outage.places import Places
+    from handlers.outage.steps import Outages
+    from handlers.saga.event import StepEvent
+
+_FEW_ATTEMPTS: Final = 5
+"""What the saga gives an order that does not wait."""
+_KEY_REFUSED: Final = (401, 403)
+
+
+class NeverWaits:
+    """An attempt of an order that has only the saga's few retries. `MayWait` says what each method is for."""
+
+    @contextmanager
+    def waiting_out(self) -> Generator[None]:
+        """Around the whole attempt."""
+        yield
+
+    def see(self, order: OrderToCharge) -> None:
+        """The order's row was read."""
+
+    @contextmanager
+    def turn(self, order: OrderToCharge) -> Generator[None]:  # noqa: ARG002
+        """Around the calls that lead to an authorisation."""
+        yield
+
+    def tried(self, authorise: Callable[[], Payment]) -> Payment:
+        """Inside a turn: ask for the authorisation."""
+        return authorise()
+
+    def answered(self, payment: Payment) -> None:
+        """Inside a turn: what became of the payment."""
+
+
+@dataclass
+class MayWait(NeverWaits):
+    """One attempt of an order on a stack where orders wait."""
+
+    event: StepEvent
+    outages: Outages
+    circuits: Circuits
+    places: Places
+    _order: OrderToCharge | None = None
+    _breaker: Breaker | None = None
+    _own_failures: int = 0
+
+    @contextmanager
+    def waiting_out(self) -> Generator[None]:
+        """Turn a passing error into the one that the saga retries for hours, if the order waits."""
+        order_id = self.event.order_id
+        try:
+            yield
+        except Exception as raised:
+            error = as_cesta_error(order_id, raised)
+            if not isinstance(error, TransientError):
+                raise
+            if not (self._has_time() and self._waits_after(error) and self._has_place()):
+                if isinstance(error, GatewayForaDoArError):
+                    detail = "its customer has too many orders that wait"
+                    raise GatewayIndisponivelError(order_id, operation="pagamento", detail=detail) from None
+                raise
+            self.outages.mark(self.event, alarming=not self._own_failures)
+            if isinstance(error, GatewayForaDoArError):
+                raise
+            raise GatewayForaDoArError(order_id, str(error).partition(": ")[2]) from None
+
+    def _waits_after(self, error: TransientError) -> bool:
+        order = self._order
+        if order is None:
+            # Its row could not be read. An order gets this far only by waiting.
+            return self.event.attempt >= _FEW_ATTEMPTS
+        if order.charge is not None and order.charge.state is ChargeState.CANCELADA:
+            return False
+        if isinstance(error, GatewayForaDoArError):
+            return True
+        troubled = self._breaker is not None and self._breaker.circuit.is_troubled
+        if (order.waited or troubled) and self._own_failures < OWN_FAILURES:
+            return True
+        return isinstance(error, GatewayIndisponivelError) and self.outages.is_down(self.event.order_id, error)
+
+    def _has_time(self) -> bool:
+        return within(self.event, self.event.created_at, charge_wait_seconds())
+
+    def _has_place(self) -> bool:
+        """Only an order that begins to wait for its turn needs one: any other may have money to settle."""
+        order = self._order
+        if order is None or order.waited or order.pay_by is not None or self._breaker is None:
+            return True
+        with best_effort(logger, "count the customer's orders that wait"):
+            return self.places.take(self.event.order_id, order.customer)
+        return True
+
+    def see(self, order: OrderToCharge) -> None:
+        """The order's row was read."""
+        self._order = order
+        self._own_failures = 0 if order.charge is None else order.charge.own_failures
+
+    @contextmanager
+    def turn(self, order: OrderToCharge) -> Generator[None]:
+        """Raise `GatewayForaDoArError` unless the order may try now, and count a failure."""
+        charge = order.charge
+        gateway = self.outages.gateways.names[0] if charge is None else charge.gateway
+        breaker = self._breaker = Breaker(circuit_name(gateway, order.method), self.circuits, host.now)
+        breaker.read()
+        if charge is not None and charge.failed_at is not None:
+            self._own_failures += breaker.circuit.approved_around(charge.failed_at)
+        if self._has_time() and self._own_failures < OWN_FAILURES:
+            if (order.waited or breaker.circuit.is_open) and breaker.rests(charge):
+                raise GatewayForaDoArError(self.event.order_id, "its payment rests after a failure")
+            if not breaker.admits(Turn.WAITING if self.event.attempt else Turn.NEW):
+                raise GatewayForaDoArError(self.event.order_id, "authorisations fail; it is another order's turn")
+        try:
+            yield
+        except GatewayIndisponivelError:
+            self._count_failure()
+            raise
+
+    def tried(self, authorise: Callable[[], Payment]) -> Payment:
+        """Ask for the authorisation. The time of a failure is kept, for the next attempt to judge whose it was."""
+        try:
+            payment = authorise()
+        except GatewayIndisponivelError as error:
+            if error.http_status not in _KEY_REFUSED:
+                self._note_failure()
+            raise
+        if _failed(payment):
+            self._note_failure()
+        return payment
+
+    def answered(self, payment: Payment) -> None:
+        """A decline or a challenge shows neither that authorisations work nor that they fail."""
+        if self._breaker is None or self._order is None:
+            return
+        has_code = self._order.method is Method.PIX and payment.state is PaymentState.AWAITING_CUSTOMER
+        if has_code or payment.state in (PaymentState.HELD, PaymentState.TAKEN):
+            self._breaker.approved()
+        elif _failed(payment):
+            self._count_failure()
+        elif payment.state is PaymentState.REFUSED and (payment.no_bank or payment.failed_with >= 500):
+            self._count_failure(ended=True)
+
+    def _note_failure(self) -> None:
+        with best_effort(logger, "record the failure"):
+            self.outages.ledger.record_failure(self.event.order_id, self._own_failures)
+
+    def _count_failure(self, *, ended: bool = False) -> None:
+        breaker, order = self._breaker, self._order
+        if breaker is None or order is None:
+            return
+        # A first silence may be a slow bank.
+        if ended or self.event.attempt or order.waited or breaker.circuit.is_open:
+            since = (self.event.created_at or 0) if order.charge is None else order.charge.first_attempt
+            breaker.failed(order.customer or self.event.order_id, since=since, waits=order.waited, ended=ended)
+
+
+def _failed(payment: Payment) -> bool:
+    """The card was not tried, and neither a rate limit nor a mistake in our request is the reason."""
+    # 408 is a timeout, and 424 a failure of something that the gateway depends on.
+    ours = 400 <= payment.failed_with < 500 and payment.failed_with not in (408, 424)
+    return payment.state is PaymentState.PREPARED and not ours
