@@ -109,7 +109,7 @@ def _refunds_without_a_look() -> AbstractContextManager[Any]:
     numbers = itertools.count(1)
 
     def give_back(
-        order_id: str, charge: LedgerCharge, _known: Any, _shown: Any, ledger: Any, gateway: Any
+        order_id: str, charge: LedgerCharge, _known: Any, _shown: Any, ledger: Any, gateway: Any, **_: Any
     ) -> MoneyState:
         refund = gateway.refund(charge.ref(order_id), number=str(next(numbers)), amount_cents=charge.taken_cents)
         record_refund(order_id, refund, ledger)

@@ -6,7 +6,7 @@ from unittest.mock import patch
 from tests.inprocess.functions import MACHINE, ORDERS
 from tests.inprocess.world import MINUTE
 from tests.simulation.deployment import older_sagas
-from tests.simulation.moves import SOON, move, setup
+from tests.simulation.moves import SOON, move, setup, warehouse
 
 _ADDED_SINCE = {1: ("eventos",)}
 """What POST writes into a row today, and did not when that saga version was released."""
@@ -74,6 +74,8 @@ def begin_with_an_older_saga(shop, dice):
 @move("changed settings", per_story=1.5, delays=SOON)
 def change_a_setting(shop, dice):
     name = dice.choice(("warehouse", *sorted(_VALUES)))
+    if name == "warehouse" and not shop.settings[name]:
+        warehouse.report_what_left_unreported(shop)
     if shop.older_saga is None:
         _deploy(shop, **{name: dice.choice([value for value in _VALUES[name] if value != shop.settings[name]])})
         shop.tell(f"{name} is deployed as {shop.settings[name]}")

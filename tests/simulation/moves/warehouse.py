@@ -56,6 +56,19 @@ def _ship_by_get(shop, purchase):
         _note_parcel(shop, purchase, units, reported=False)
 
 
+def report_what_left_unreported(shop):
+    """As docs/events.md demands before `warehouse` is switched on again."""
+    while unreported := [one for one in shop.notes.purchases if _left_unreported(shop, one)]:
+        purchase = unreported[0]
+        purchase.parcel = purchase.parcel._replace(reported=True)
+        for state in ("SEPARANDO", "DESPACHADA"):
+            _report(shop, purchase, state)
+
+
+def _left_unreported(shop, purchase):
+    return purchase.parcel is not None and not purchase.parcel.reported and "entrega" in shop.row(purchase.id)
+
+
 def _note_parcel(shop, purchase, units, *, reported):
     captured = sum(payment["captured"] for payment in shop.gateway.payments(purchase.id))
     purchase.parcel = Parcel(shop.now, units, captured, reported)
