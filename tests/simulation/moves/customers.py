@@ -84,13 +84,12 @@ def _pay(shop, dice, purchase):
 
 def _comes_back(shop, dice, purchase):
     """Only for the mail that the example sends, and not at once."""
-    while (shown := shop.get(purchase))["status"] == "RECEBIDO" and "acao" not in shown:
-        if shop.now > purchase.accepted_at + 24 * HOUR:
+    while not any(one["detail"]["pedidoId"] == purchase.id and "esperouGateway" in one["detail"] for one in shop.bus):
+        if shop.get(purchase)["status"] != "RECEBIDO" or shop.now > purchase.accepted_at + 24 * HOUR:
             return False
         shop.sleep(5 * MINUTE)
-    shop.sleep(dice.uniform(1, 40) * MINUTE)
-    details = (event["detail"] for event in shop.bus)
-    return any(one["pedidoId"] == purchase.id and one.get("esperouGateway") for one in details)
+    shop.sleep(dice.uniform(0, 25) * MINUTE)
+    return True
 
 
 def act(shop, purchase, action):
