@@ -16,7 +16,6 @@ _LAST_FOUND_AT = {
     "a gift needs no stock": 27,
     "a partial refund ignores the discount": 16,
     "the warehouse may pack a partly captured order": 16,
-    "the breaker never opens": 22,
     "a dead Express run is not started again": 37,
     "a refund that fails later goes unnoticed": 37,
 }

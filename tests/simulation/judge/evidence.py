@@ -73,6 +73,7 @@ class Purchase:
     broken: str = ""  # the function that was made to fail for longer than its retries last
     stopped: bool = False  # its Standard execution was
     gave_up: bool = False
+    left: bool = False  # its customer closed the page before there was anything to pay
     bank_action: str = ""  # what its customer last did at the bank
     cancelled_by: dict = field(default_factory=dict)  # by the number that the API answered
     decisions: list = field(default_factory=list)  # that people asked for

@@ -6,6 +6,8 @@ from tests.simulation.judge.rules import loss
 from tests.simulation.judge.sales import ended_at
 
 _FIVE_ATTEMPTS = "An order that has not begun to wait has five attempts"
+_UNSEEN = "A Pix or challenge may expire unseen"
+_PLATFORM = ("Lambda.", "Sandbox.", "States.Timeout")
 _THREE = 3
 _STEADY_SECONDS = 90
 _LAST_ATTEMPTS_SECONDS = 10 * 60
@@ -70,7 +72,19 @@ def its_challenge_expired(order, evidence):
     return met(order, "expired challenge")
 
 
-@loss("A Pix that was made just as the outage began")
+@loss("Those of version 2 survive only four errors of Lambda itself")
+def its_saga_has_few_retries(order, evidence):
+    errors = [one for one in order.failures if one.state == "CobrarPagamento" and one.error.startswith(_PLATFORM)]
+    return any(", saga 2-" in machine for machine in order.machines) and len(errors) > 4
+
+
+@loss(_UNSEEN)
+def its_customer_left_without_an_outage(order, evidence):
+    asked = order.announced("PedidoAguardandoPagamento")
+    return order.purchase.left and asked and not order.waited and "esperouGateway" not in asked[0]
+
+
+@loss(_UNSEEN)
 def its_pix_expired_unseen(order, evidence):
     made = any(one.operation == "confirm" and one.trouble for one in order.requests)
     return order.purchase.method == "pix" and made and order.waited and not order.announced("PedidoAguardandoPagamento")

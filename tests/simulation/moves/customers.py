@@ -66,6 +66,7 @@ def _pay(shop, dice, purchase):
         if shown["status"] != "RECEBIDO":
             return
         if shop.now > purchase.accepted_at + PAGE_OPEN_SECONDS:
+            purchase.left = True
             shop.tell(f"the customer of {purchase.name} leaves the page, which says: {shown['mensagem']}")
             if not _comes_back(shop, dice, purchase):
                 return
