@@ -26,7 +26,8 @@ def examine(shop):
             case=cases.get(purchase.id),
             called=any(f'"{purchase.id}"' in body for body in calls),
             requests=requests[purchase.id],
-            faults=list(shop.suffered[purchase.id]),
+            # A signed-in customer's order gets its id only from the POST.
+            faults=sorted(one for subject in {purchase.name, purchase.id} for one in shop.suffered[subject]),
             failures=sorted(failure for run in runs[purchase.id] for failure in _failures(run)),
             machines=[run.definition["Comment"] for run in runs[purchase.id]],
             running=any(run.running for run in runs[purchase.id] if run.machine != EXPRESS),

@@ -64,7 +64,8 @@ def it_failed_among_approvals(order, evidence):
 
 @loss("An attempt that Stripe ends without a bank's answer")
 def no_bank_could_be_asked(order, evidence):
-    return met(order, "no bank") and "mais tarde" in order.shown["mensagem"]
+    told = "mais tarde" in order.shown["mensagem"] or order.shown["status"] != "FALHOU_COMPENSADO"
+    return met(order, "no bank") and told
 
 
 @loss("Stripe gives a card that passed 3-D Secure one hour to be authorised")
@@ -80,8 +81,11 @@ def its_saga_has_few_retries(order, evidence):
 
 @loss(_UNSEEN)
 def its_customer_left_without_an_outage(order, evidence):
-    asked = order.announced("PedidoAguardandoPagamento")
-    return order.purchase.left and asked and not order.waited and "esperouGateway" not in asked[0]
+    if not (order.purchase.left and (asked := order.announced("PedidoAguardandoPagamento"))):
+        return False
+    asked_at = order.announced_at("PedidoAguardandoPagamento")
+    waited = any(one.error == "GatewayForaDoArError" and one.at < asked_at for one in order.failures)
+    return not waited and "esperouGateway" not in asked[0]
 
 
 @loss(_UNSEEN)
