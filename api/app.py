@@ -141,7 +141,11 @@ def post_order() -> Response:
 def get_order(pedidoId: str) -> Response:  # noqa: N803 - the name of the path's parameter
     """How an order is doing."""
     request = _request()
-    return _json(200, order_view(_own_order(request, pedidoId), _link(request, f"/pedidos/{pedidoId}", pedidoId)))
+    found = _own_order(request, pedidoId)
+    if found.state.held and not found.state.held_at and not found.state.is_case:
+        # Release 1.0.0 recorded its reversal and called nobody. Whoever is told not to ship must not wait for ever.
+        repositories.shipments().hold(found.state)
+    return _json(200, order_view(found, _link(request, f"/pedidos/{pedidoId}", pedidoId)))
 
 
 @app.route("/pedidos/{pedidoId}/pagamento", methods=["POST"], content_types=["*/*"])

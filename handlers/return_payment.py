@@ -73,6 +73,8 @@ def _at_the_gateway(event: StepEvent, sale: Sale, charge: LedgerCharge, *, keep_
     if dispute.is_known and not sale.owed_cents:
         # The bank has given the customer enough. Should the shop win the dispute, the reconciler opens a case.
         return MoneyState.NOTHING
+    # Closing the case records the money as paid back.
+    then = "retry the case when it has ended" if dispute.is_known and dispute.is_open else "close the case"
     raise EstornoManualError(
-        sale.order_id, "the charge is disputed, and a refund would pay twice: answer the dispute, then close the case"
+        sale.order_id, f"the charge is disputed, and a refund would pay twice: answer the dispute, then {then}"
     )

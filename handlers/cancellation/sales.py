@@ -102,13 +102,15 @@ class Sales:
     def ship_anyway(self, sale: Sale, answer: Mapping[str, Any]) -> bool:
         """Close the case of a reversed payment, and end its hold. The warehouse hears of the order, or of it again."""
         now, state = iso(self._now()), OrderState(self._table.read(sale.order_id, RELEASE_ATTRIBUTES) or sale.item)
+        if state.held_at > state.asked_at:
+            return False  # it was reversed again after the person was asked, and the reconciler will ask anew
         changes, events = announcement_of(state, now) if state.awaits_release else ([], [])
         changes += row.Charge.HELD_AT.remove(), row.Charge.KEPT_AT.set(now)
         if sale.shipment_state in UNDISPATCHED:
             changes.append(row.Shipment.KEPT_AT.set(now))
             events.append(entry(EventType.SHIPMENT_RESUMED, Status.CONFIRMADO, now))
         changes += [row.EVENTS.append(*events)] if events else []
-        unchanged = row.ASKED_AT, row.SHIPMENT
+        unchanged = row.ASKED_AT, row.SHIPMENT, row.CHARGE
         return self._write(sale, *self._decided(answer), *changes, *row.LEAVE_LIST, unchanged=unchanged)
 
     def leave_list(self, sale: Sale) -> bool:

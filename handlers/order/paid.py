@@ -41,7 +41,13 @@ def announcement_of(state: OrderState, at: str) -> tuple[list[Change], list[Attr
     """The changes and the event that release it, whether or not it is held."""
     # An order that ended before there were events may have been shipped long ago.
     recent = state.pending or state.held_at or outbox.statuses(state.item)
-    if row.PAID_AT in state.item or not recent or not state.announced or not state.paid_in_full:
+    if (
+        row.PAID_AT in state.item
+        or not recent
+        or not state.announced
+        or not state.paid_in_full
+        or not state.sale.remaining
+    ):
         return [], []
     charge = charge_from(state.item)
     otherwise = {"pagoPorFora": True} if charge is not None and charge.taken_cents < charge.amount_cents else {}
@@ -50,12 +56,13 @@ def announcement_of(state: OrderState, at: str) -> tuple[list[Change], list[Attr
     return [row.PAID_AT.set(at), *to_warehouse], [event]
 
 
-def hold_of(state: OrderState, at: str) -> tuple[list[Change], list[AttributeValueTypeDef]]:
+def hold_of(state: OrderState, at: str, *, anew: bool = False) -> tuple[list[Change], list[AttributeValueTypeDef]]:
     """The changes and the event that hold it, unless it is marked already. The write must call the reconciler too.
 
     The mark outlasts the reversal: a warehouse that was refused has dropped the order, even if the refund then fails.
+    A further reversal marks it ``anew``, so that the person is asked again.
     """
     if state.held_at:
-        return [], []
+        return [row.Charge.HELD_AT.set(at)] if anew else [], []
     suspended = outbox.entry(outbox.EventType.SHIPMENT_SUSPENDED, Status.CONFIRMADO, at)
     return [row.Charge.HELD_AT.set(at)], [suspended] if row.SHIPMENT in state.item else []

@@ -163,7 +163,10 @@ class Sale:
         if charge is None:
             return frozenset()
         refunded = 0 < charge.taken_cents <= self.repaid_cents and self.keep_cents > self.by_hand_cents
-        found = {"refund": refunded, "dispute": charge.dispute is not None and charge.dispute.stands}
+        disputed = charge.dispute is not None and charge.dispute.stands
+        # An inquiry takes no money. If the bank takes it after all, that is news to whoever said to ship.
+        taken_back = charge.dispute is not None and charge.dispute.taken_back(charge.taken_cents) > 0
+        found = {"refund": refunded, "dispute": disputed, "chargeback": taken_back}
         return frozenset(kind for kind, happened in found.items() if happened)
 
     def amount_for(self, lines: Lines) -> int:

@@ -252,7 +252,8 @@ class OrderState:
         - No, once the customer, the shop, the warehouse or support cancels all its lines (`Sales.accept`,
           in `handlers.cancellation`), or the warehouse reports its dispatch.
         - No, once `handlers.payments.books` records a dispute or a full refund. If that holds it, a case opens.
-        - Yes again, if a person closes that case: `Sales.ship_anyway`.
+        - Yes again, if a person closes that case: `Sales.ship_anyway`. If no case opened, because the stack has no
+          warehouse, also when the shop wins the dispute or the refund fails.
 
         Nobody knows whether a migrated order was shipped before.
         """

@@ -79,7 +79,7 @@ def record_refund(order_id: str, refund: Refund, ledger: PaymentLedger) -> None:
     record(order_id, ledger, lambda _: Statement(refunds=(refund,), may_be_old=True))
 
 
-def refresh(order_id: str, ledger: PaymentLedger, gateway: PaymentGateway, *, undecided: bool = False) -> None:
+def refresh(order_id: str, ledger: PaymentLedger, gateway: PaymentGateway, *, undecided: bool = False) -> Statement:
     """Look the payment up. While the charge step is ``undecided``, an authorisation is that step's to record."""
 
     def ask(charge: LedgerCharge) -> Statement:
@@ -95,7 +95,7 @@ def refresh(order_id: str, ledger: PaymentLedger, gateway: PaymentGateway, *, un
             ledger.approve_charge(order_id, payment)
         return Statement()
 
-    record(order_id, ledger, ask)
+    return record(order_id, ledger, ask)
 
 
 def _statement(ref: PaymentRef, charge: LedgerCharge, payment: Payment, gateway: PaymentGateway) -> Statement:
@@ -129,12 +129,14 @@ def changes_for(state: OrderState, charge: LedgerCharge, said: Statement, now: f
     if newly_reversed:
         # Whoever said to ship did not know of this.
         changes.append(row.Charge.KEPT_AT.remove())
-    if state.stoppable and (newly_reversed or state.held):
-        hold, suspended = hold_of(state, at)
+    holds = state.stoppable and (bool(newly_reversed) or state.held)
+    if holds:
+        hold, suspended = hold_of(state, at, anew=bool(newly_reversed))
         changes, events = changes + hold, events + suspended
     if not changes:
         return []
-    look = [row.CHECK_AT.set(at)] if state.status in FINAL else []
+    # During a deployment, a step of release 1.0.0 may end a held order without calling the reconciler.
+    look = [row.CHECK_AT.set(at)] if holds or state.status in FINAL else []
     return [*changes, *look, row.UPDATED_AT.set(at), *([row.EVENTS.append(*events)] if events else [])]
 
 

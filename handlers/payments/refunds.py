@@ -18,7 +18,7 @@ from handlers.order.errors import (
 )
 from handlers.order.gateway import PaymentState, Refund, RefundState, Refusal
 from handlers.order.ledger import ChargeState
-from handlers.payments.books import record_refund, record_taken
+from handlers.payments.books import record_refund, record_taken, refresh
 from handlers.payments.gateways import unchanged
 
 if TYPE_CHECKING:
@@ -85,7 +85,11 @@ def undo_payment(
             return MoneyState.NOTHING
         case PaymentState.TAKEN:
             said = record_taken(order_id, payment, ledger, gateway)
-            if (dispute := said.dispute or charge.dispute) is not None and dispute.stands:
+            dispute = said.dispute or charge.dispute
+            if dispute is not None and said.dispute is None and not payment.disputed_cents:
+                # The gateway no longer shows it. Only a look-up after the row was read may record its end.
+                dispute = refresh(order_id, ledger, gateway).dispute or dispute
+            if dispute is not None and dispute.stands:
                 raise ErroInesperado(
                     order_id,
                     "the customer's bank disputes the charge; a refund as well would pay twice: answer the dispute",

@@ -91,6 +91,7 @@ ARGUMENTS: Final[Mapping[str, object]] = {
 }
 """What the methods are called with. All others take a number or a text, and 1 will do."""
 FREE_AND_CONFIRMED: Final = {
+    "pedidoId": {"S": "p-1"},
     "status": {"S": "CONFIRMADO"},
     "itens": as_attribute(ORDER.lines),
     "valorCentavos": {"N": "0"},

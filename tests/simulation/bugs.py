@@ -102,8 +102,8 @@ BUGS = {
     ),
     "a hold ends when packing begins": Bug(
         "handlers.payments.books:changes_for",
-        "if state.stoppable and",
-        "if state.sale.shipment_state != 'SEPARANDO' and state.stoppable and",
+        "holds = state.stoppable and",
+        "holds = state.sale.shipment_state != 'SEPARANDO' and state.stoppable and",
     ),
     "the publisher's cursor skips an event": Bug(
         "handlers.events.relay:Relay._send", "= event.sequence", "= event.sequence + 1"

@@ -126,14 +126,17 @@ PHRASES: Final = {
     "plan": {
         "cancel_again": "cancellations to finish, with no refund made twice",
         "close_cancel_stock": "stock corrected by hand; the refund goes on",
-        "close_cancel_refund": "paid back by hand or through a dispute, so no money moves",
+        "close_cancel_refund": "paid back by hand or through a lost dispute, so no money moves",
         "close_payment_reversed": "to ship, although the money went back",
         "close_dispatched": "dispatched already, so nothing moves",
     },
     "plan_of_one": {
         "cancel_again": "The saga finishes the cancellation, and refunds up to {amount}.",
         "close_cancel_stock": "You have corrected the stock by hand. The saga goes on to the refund.",
-        "close_cancel_refund": "It went back by hand or by a dispute: no refund. After a dashboard refund, retry.",
+        "close_cancel_refund": (
+            "It went back by hand or by a lost dispute, so nothing is refunded. "
+            "After a refund in the dashboard, or when an open dispute has ended, retry instead."
+        ),
         "close_payment_reversed": "The order ships, although its money went back.",
         "close_dispatched": "The order has left already. No money or stock moves.",
     },

@@ -1,0 +1,109 @@
+"""A hold meets a second reversal, a late step, an older adapter, and the rows and functions of release 1.0.0."""
+
+from dataclasses import replace
+from unittest.mock import patch
+
+import pytest
+
+from handlers.deciding.decisions import Choice
+from handlers.order import paid, row
+from handlers.payments.stripe import Stripe
+from handlers.wiring import repositories
+from tests.inprocess.world import DAY, MINUTE
+from tests.kit.shop import TOTAL, Waiting
+
+pytestmark = pytest.mark.usefixtures("offered")
+
+REVERSED = ("payment_reversed", 0)
+
+
+def dispute(shop, status, amount=0):
+    shop.gateway.dispute(shop.payment["id"], status, amount)
+    shop.hear()
+
+
+def refund_a_pix_unseen(shop):
+    shop.place(Waiting())
+    shop.wait(5 * MINUTE)
+    shop.customer("pay")
+    shop.refund_in_dashboard(TOTAL)
+
+
+def test_an_inquiry_that_becomes_a_chargeback_holds_the_order_again(shop):
+    shop.sell()
+    dispute(shop, "warning_needs_response")
+    shop.decide(Choice.CLOSE)
+    assert shop.get()["podeEnviar"]
+    dispute(shop, "lost")
+    shop.rounds()
+    assert (shop.get()["podeEnviar"], shop.case, shop.pack()["status"]) == (False, REVERSED, 409)
+
+
+def test_a_decision_to_ship_does_not_cover_a_refund_that_came_after_the_question(shop):
+    shop.sell()
+    dispute(shop, "warning_needs_response", 100)
+    shop.wait(MINUTE)
+    shop.refund_in_dashboard(TOTAL)
+    # The refund is recorded, and the reconciler dies before it asks again.
+    with patch("handlers.reconciliation.sales.SaleCheck.hear_of_payment"):
+        shop.hear()
+    answer = {"responsavel": "ana", "justificativa": "only R$ 1 is disputed"}
+    assert not repositories.sales().ship_anyway(repositories.sales().read("p-1"), answer)
+    asked_at = shop.order_row[row.ASKED_AT]
+    shop.rounds()
+    assert (shop.get()["podeEnviar"], shop.order_row[row.ASKED_AT] != asked_at) == (False, True)
+    shop.decide(Choice.CLOSE)
+    assert shop.get()["podeEnviar"]
+
+
+def test_a_late_step_does_not_announce_a_held_order_that_was_cancelled(shop):
+    refund_a_pix_unseen(shop)
+    shop.hint()
+    shop.wait(20)
+    shop.support_cancels()
+    repositories.orders().take_out_of_pending("p-1")
+    assert (shop.get()["etapa"], "PedidoPago" in shop.events) == ("cancelado", False)
+
+
+def test_a_dispute_that_1_0_0_recorded_during_packing_calls_a_person_once_it_stops_somebody(shop):
+    shop.sell()
+    shop.pack()
+    shop.order_row[row.CHARGE]["M"]["contestadoCentavos"] = {"N": str(TOTAL)}
+    assert not shop.get()["podeEnviar"]
+    shop.rounds()
+    assert (shop.case, shop.events[-1]) == (REVERSED, "EntregaSuspensa")
+
+
+def test_a_held_order_that_a_step_of_1_0_0_releases_becomes_a_case(shop):
+    def release_blindly(state, at):
+        changes, events = paid.announcement_of(state, at)
+        return [*changes, row.EVENTS.append(*events)]
+
+    with patch("handlers.order.orders.release_of", release_blindly):
+        refund_a_pix_unseen(shop)
+        shop.wait(10 * MINUTE)
+    shop.rounds()
+    assert (shop.pack()["status"], shop.case) == (409, REVERSED)
+
+
+def test_with_an_adapter_that_reads_no_disputes_a_retry_refunds_once_the_dispute_is_gone(shop, monkeypatch):
+    monkeypatch.setattr(Stripe, "dispute", lambda *_: None)
+    shop.sell()
+    dispute(shop, "needs_response")
+    shop.support_cancels()
+    shop.gateway.dispute(shop.payment["id"], "won")
+    look_up = Stripe.look_up
+    monkeypatch.setattr(Stripe, "look_up", lambda *asked: replace(look_up(*asked), disputed_cents=0))
+    shop.rounds(after=8 * DAY)
+    shop.decide(Choice.RETRY)
+    assert (shop.case, shop.back) == (None, (TOTAL, 3))
+
+
+def test_a_cancellation_during_an_inquiry_is_refunded_by_a_retry_after_its_end(shop):
+    shop.sell()
+    dispute(shop, "warning_needs_response")
+    shop.support_cancels()
+    assert (shop.case, shop.back[0]) == (("cancel_refund", TOTAL), 0)
+    dispute(shop, "warning_closed")
+    shop.decide(Choice.RETRY)
+    assert (shop.case, shop.back) == (None, (TOTAL, 3))
