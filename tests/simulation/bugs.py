@@ -84,8 +84,8 @@ BUGS = {
     "an order without a payment does not wait for the gateway": Bug(
         "handlers.outage.steps:Outages.is_down", "is None:\n        return True", "is None:\n        return False"
     ),
-    "an order that has waited gives up at its next failures": Bug(
-        "handlers.outage.charges:MayWait._waits_after", "(order.waited or troubled)", "troubled"
+    "no order waits while only authorisations fail": Bug(
+        "handlers.outage.charges:MayWait._waits_after", "(order.waited or troubled)", "False"
     ),
     "a dead Express run is not started again": Bug(
         "handlers.reconciliation.round:OrderReconciler._send_again",

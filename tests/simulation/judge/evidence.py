@@ -78,6 +78,7 @@ class Purchase:
     cancelled_by: dict = field(default_factory=dict)  # by the number that the API answered
     decisions: list = field(default_factory=list)  # that people asked for
     reversals: list = field(default_factory=list)
+    told_to_ship_at: float = 0  # when a person last closed the case of its reversed payment
     settled_in_dashboard: bool = False  # its authorisation was captured or voided there
     parcel: Parcel | None = None
     codes: list = field(default_factory=list)  # tracking codes that got a 200, each once

@@ -90,7 +90,8 @@ def its_customer_left_without_an_outage(order, evidence):
 
 @loss(_UNSEEN)
 def its_pix_expired_unseen(order, evidence):
-    made = any(one.operation == "confirm" and one.trouble for one in order.requests)
+    # Its code was made, and the outage swallowed that answer or every look-up after it.
+    made = any(one.operation == "confirm" for one in order.requests) and any(one.trouble for one in order.requests)
     return order.purchase.method == "pix" and made and order.waited and not order.announced("PedidoAguardandoPagamento")
 
 

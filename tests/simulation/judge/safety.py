@@ -124,7 +124,9 @@ def a_reversal_that_comes_in_time_holds_the_order(order, evidence):
         return
     paid_at, left_at = (_first(order, *kinds) for kinds in (("PedidoPago",), ("PedidoDespachado", "PedidoEntregue")))
     in_the_warehouse = "entrega" in order.shown and paid_at < reversed_at < left_at
-    if in_the_warehouse and not order.announced("EntregaSuspensa"):
+    # A pending refund is announced when it arrives, which may be after a person saw it and said to ship.
+    accepted = 0 < max((one.at for one in order.purchase.reversals), default=0) < order.purchase.told_to_ship_at
+    if in_the_warehouse and not accepted and not order.announced("EntregaSuspensa"):
         yield "its payment was reversed while the warehouse had it, and the warehouse was not told to stop"
     if (in_the_warehouse or reversed_at < paid_at) and not order.case and "close" not in order.purchase.decisions:
         yield "its payment was reversed in time, and no case is open"

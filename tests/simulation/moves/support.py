@@ -55,5 +55,7 @@ def _decide(shop, purchase, verb):
     shop.tell(f"on-call decides about {purchase.name}: {verb} {' '.join(options)}")
     if verb == "settle" and shop.row(purchase.id)["status"]["S"] == "CONFIRMADO":
         options.append("--sold")
+    if verb == "close" and shop.row(purchase.id).get("causa") == {"S": "PAGAMENTO_REVERTIDO"}:
+        purchase.told_to_ship_at = shop.now
     if shop.cesta("cases", verb, purchase.id, *options, *_SIGNED) is not None:
         purchase.decisions.append(verb)
