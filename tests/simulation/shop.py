@@ -28,7 +28,7 @@ class NobodyError(Exception):
     """There is nothing that the move could be made on. It ends there."""
 
 
-class Shop(Cloud):
+class SimulatedShop(Cloud):
     def __init__(self, seed, features):
         super().__init__(seed)
         self.features = features

@@ -13,7 +13,7 @@ from aws_lambda_powertools import Logger
 from tests.inprocess.world import HOUR, MINUTE
 from tests.simulation import examination, judge
 from tests.simulation.moves import FEATURES, MOVES, SETUPS, support
-from tests.simulation.shop import Shop
+from tests.simulation.shop import SimulatedShop
 
 _REST_SECONDS = 28 * HOUR
 """Long enough for a daily audit, and for the reconciler's looks after one day."""
@@ -41,7 +41,7 @@ class Story:
     """A plan that was played."""
 
     plan: Plan
-    shop: Shop
+    shop: SimulatedShop
     evidence: list  # of each examination
     findings: list
 
@@ -72,7 +72,7 @@ def plan_of(seed):
 
 def play(plan):
     """Make the moves, let the trouble end, and judge. Then people deal with every case, and it is judged again."""
-    shop, evidence, findings = Shop(plan.seed, plan.features), [], {}
+    shop, evidence, findings = SimulatedShop(plan.seed, plan.features), [], {}
 
     def judge_at_rest():
         _rest(shop)

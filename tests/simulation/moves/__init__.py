@@ -1,6 +1,6 @@
 """What people and bad luck do to the shop, by subject. To add a move, add a function to one of these modules.
 
-A move takes the `Shop` and dice of its own, and takes all chance from those. It says what it does with `shop.tell`,
+A move takes the shop and dice of its own, and takes all chance from those. It says what it does with `shop.tell`,
 and writes into `shop.notes` what the judge must know of it. If it is still going on, the story is not over.
 """
 
