@@ -58,7 +58,7 @@ mutation: $(READY) ## mutate the saga; the checks must find every mutation
 fresh: $(READY) ## property tests with new random examples
 	$(BIN)/python -m pytest -n 2 -m hypothesis --hypothesis-profile=default
 
-bench: $(READY) ## how long a POST, cold starts and the daily commands take -> docs/performance.md; BENCH=times for the first two
+bench: $(READY) ## how long a POST, cold starts and the daily commands take -> docs/performance.md; BENCH=times for the first two, BENCH=outage for outages
 	$(BIN)/python -m tests.bench $(BENCH)
 
 crash: $(READY) ## inject a crash at every crash point; CRASH=--all or --pairs for more

@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Final
 
 from infra import ROOT
+from tests.bench import outage
 from tests.bench.audit import measure_audit
 from tests.bench.cold import BARE, measure_cold
 from tests.bench.definitions import measure_definitions
@@ -27,7 +28,12 @@ WAITS: Final = {
 
 
 def main() -> None:
-    """Measure everything, or with ``times`` only the section "Time". Let nothing else run meanwhile."""
+    """Measure everything, or with ``times`` only the section "Time". Let nothing else run meanwhile.
+
+    ``outage`` runs the outages instead. They take virtual time, and fail if a target is missed.
+    """
+    if sys.argv[1:] == ["outage"]:
+        outage.main(["--write"])
     write(ROOT / "docs" / "performance.md", {"times": _times()})
     if sys.argv[1:] == ["times"]:
         return
