@@ -334,7 +334,8 @@ def _says_failed(name: str, state: Mapping[str, Any]) -> bool:
 def _commented(task: Task, definition: Definition) -> Iterator[StateEffect | None]:
     # The compiler marks a definite answer by a first retrier that never retries.
     retriers = task.state.get("Retry", ())
-    compiled = any(tuple(retrier["ErrorEquals"]) == PLATFORM_ERRORS for retrier in retriers)
+    # With `Outage.platform_retries`, the last of these names has a retrier of its own.
+    compiled = any(tuple(retrier["ErrorEquals"]) in (PLATFORM_ERRORS, PLATFORM_ERRORS[:-1]) for retrier in retriers)
     definite: list[str] = retriers[0]["ErrorEquals"] if compiled and retriers[0].get("MaxAttempts") == 0 else []
     for what, text in _COMMENT.findall(str(task.state.get("Comment", ""))):
         named = text.strip(" .")
