@@ -15,8 +15,13 @@ _LAST_FOUND_AT = {
     "a reservation in doubt is released although Express has sold it": 92,
     "a gift needs no stock": 27,
     "a partial refund ignores the discount": 16,
-    "the warehouse may pack a partly captured order": 16,
-    "a dead Express run is not started again": 37,
+    "the warehouse may pack a partly captured order": 77,
+    "a dead Express run is not started again": 111,
+    "a refused refund is asked for at each retry": 37,
+    "a Pix that is paid as it is given up is kept": 70,
+    "no order waits while only authorisations fail": 22,
+    "a capture ignores the refund that it sees": 16,
+    "a hold ends when packing begins": 40,
     "a refund that fails later goes unnoticed": 37,
 }
 """Where the longer searches begin, to save time. If a change has shifted the stories, they go on from there."""
