@@ -11,7 +11,7 @@ import pytest
 
 from tests.exhaustive.crash.points import Point, fewer_points, spread
 from tests.exhaustive.crash.scenarios import ORDER_CLOSED, SCENARIOS, Scenario, run
-from tests.inprocess.functions import API, FUNCTIONS, PUBLISHER
+from tests.inprocess.functions import API, FUNCTIONS, PUBLISHER, installed
 from tests.inprocess.process import Moment
 from tests.inprocess.scene import CONFIRM
 
@@ -35,9 +35,10 @@ _WITH_EVERY_FUNCTION = (
 
 
 @pytest.fixture(scope="module")
-def recorded(here: Installed) -> Mapping[str, Sequence[Call]]:
+def recorded() -> Mapping[str, Sequence[Call]]:
     """What each scenario calls when nobody dies."""
-    return {scenario.name: run(here, scenario).world.calls for scenario in SCENARIOS}
+    with installed() as here:
+        return {scenario.name: run(here, scenario).world.calls for scenario in SCENARIOS}
 
 
 @pytest.fixture(scope="module")

@@ -120,7 +120,7 @@ def test_every_alarm_on_one_metric_rings_when_its_metric_is_beyond_the_threshold
         for alarm in cloudwatch.describe_alarms()["MetricAlarms"]
         if alarm.get("MetricName") not in (None, RAISED_BY_THE_WATCHER, "PedidosEsperandoGateway")
     ]
-    assert len(watched) == 19
+    assert len(watched) == 21
     quiet = [alarm.get("AlarmName", "") for alarm in watched]
     try:
         for alarm in watched:
