@@ -25,7 +25,7 @@ _OVERTIME = 3
 @click.option("--seconds", type=float, help="Stop after so many seconds of processor time.  [default: 60]")
 @click.option("--orders", type=int, help="Stop after so many orders.")
 @click.option("--stories", type=int, help="Stop after so many stories.")
-@click.option("--complete", is_flag=True, help="Fail if a state, loss or expected failure is never reached.")
+@click.option("--complete", is_flag=True, help="Fail if a state or an expected failure is never reached.")
 @click.option("--find", metavar="NAME", help="Stop at this expected failure as at a new one, and tell it.")
 @click.option("--keep-going", is_flag=True, help="List the failures in one line each, and shrink none.")
 @click.option("--calls", is_flag=True, help="Tell a failure with every call to the outside.")
@@ -102,7 +102,9 @@ def _show(reached):
 
 
 def _missed(reached):
-    return [name for names in counters.names().values() for name in names if not reached[name] and name not in SELDOM]
+    """The named losses are only counted: some happen once in ten thousand orders, and to lose no sale is no fault."""
+    demanded = (*counters.names()["states"], *counters.names()["expected failures"])
+    return [name for name in demanded if not reached[name] and name not in SELDOM]
 
 
 if __name__ == "__main__":
