@@ -11,7 +11,6 @@ import click
 
 from tests.simulation import counters
 from tests.simulation.deployment import deployment
-from tests.simulation.judge.rules import SELDOM
 from tests.simulation.story import plan_of, play
 from tests.simulation.telling import shrink, tell
 
@@ -104,7 +103,7 @@ def _show(reached):
 def _missed(reached):
     """The named losses are only counted: some happen once in ten thousand orders, and to lose no sale is no fault."""
     demanded = (*counters.names()["states"], *counters.names()["expected failures"])
-    return [name for name in demanded if not reached[name] and name not in SELDOM]
+    return [name for name in demanded if not reached[name]]
 
 
 if __name__ == "__main__":

@@ -6,7 +6,6 @@ ORDER_RULES = []
 SHOP_RULES = []
 LOSSES = []
 EXPECTED = []
-SELDOM = set()
 
 
 class Finding(NamedTuple):
@@ -38,16 +37,14 @@ def loss(documented):
     return register
 
 
-def expected(*breaks, seldom=False):
+def expected(*breaks):
     """A known fault of the product. The function says whether it explains that one of these rules is broken.
 
-    It takes what the rule takes. Keep it narrow: whatever it matches is not reported. A ``seldom`` one is too rare
-    for CI to demand, so a strict `xfail` in tests/world must notice its end.
+    It takes what the rule takes. Keep it narrow: whatever it matches is not reported.
     """
 
     def register(explains):
         EXPECTED.append((breaks, explains))
-        SELDOM.update([explains.__name__] if seldom else [])
         return explains
 
     return register
